@@ -33,11 +33,9 @@ struct Figures: ParsableCommand {
     guard nodes.allSatisfy({ (2...20_000).contains($0) }) else {
       throw ValidationError("--nodes is \(nodes); allowed: 2 to 20000")
     }
-    guard (0...20_000).contains(hostile) else {
-      throw ValidationError("--hostile is \(hostile); allowed: 0 to 20000")
-    }
-    guard (1...1000).contains(rate) else { throw ValidationError("--rate is \(rate); allowed: 1 to 1000") }
-    guard (0...90).contains(kill) else { throw ValidationError("--kill is \(kill); allowed: 0 to 90") }
+    try (0...20_000).validate(hostile, of: "--hostile")
+    try (1...1000).validate(rate, of: "--rate")
+    try (0...90).validate(kill, of: "--kill")
   }
 
   func run() throws {
@@ -53,14 +51,13 @@ struct Figures: ParsableCommand {
       options.entriesPerSecond = rate
       options.killedPercent = kill
       options.gossip.broadcast.lazyPercent = lazy
-      let clock = ContinuousClock()
-      let start = clock.now
+      let start = ContinuousClock.now
       let figures = BroadcastFigures(options)
-      show(figures, took: start.duration(to: clock.now))
+      show(figures, seconds: (ContinuousClock.now - start) / .seconds(1))
     }
   }
 
-  private func show(_ figures: BroadcastFigures, took duration: Duration) {
+  private func show(_ figures: BroadcastFigures, seconds: Double) {
     let options = figures.options
     print(
       "\(options.nodes) nodes, seed \(options.seed): \(options.warmUpSeconds) s warm-up, \(options.seconds) s measured")
@@ -69,10 +66,10 @@ struct Figures: ParsableCommand {
     )
     print("  delivery           p50 \(figures.p50) ms, p99 \(figures.p99) ms, longest \(figures.longest) ms")
     print(
-      "  within two seconds \(round(figures.promptShare * 100)) %, with \(figures.honestNeighbours.least) / "
+      "  within two seconds \(twoDecimals(figures.promptShare * 100)) %, with \(figures.honestNeighbours.least) / "
         + "\(figures.honestNeighbours.median) honest neighbours (least, median)")
-    print("  redundancy (RMR)   \(round(figures.redundancy))")
-    print("  bytes per delivery \(round(figures.bytesPerDelivery))")
+    print("  redundancy (RMR)   \(twoDecimals(figures.redundancy))")
+    print("  bytes per delivery \(twoDecimals(figures.bytesPerDelivery))")
     print(
       "  entries            \(figures.published) published, \(figures.deliveries) deliveries due, \(figures.missing) missing"
     )
@@ -81,15 +78,12 @@ struct Figures: ParsableCommand {
     for kind in figures.messages.sorted(by: { $0.bytes > $1.bytes }) {
       print(
         "  \(padded(kind.name, 18)) \(kind.messages) messages, \(kind.bytes) bytes "
-          + "(\(round(Double(kind.bytes) / needed)) per delivery), \(kind.entries) entries")
+          + "(\(twoDecimals(Double(kind.bytes) / needed)) per delivery), \(kind.entries) entries")
     }
-    let seconds = Double(duration.components.seconds) + Double(duration.components.attoseconds) / 1e18
     print(
-      "  \(figures.virtualSeconds) s in \(round(seconds)) s, \(figures.events) events, trace \(String(figures.trace, radix: 16))"
+      "  \(figures.virtualSeconds) s in \(twoDecimals(seconds)) s, \(figures.events) events, trace \(String(figures.trace, radix: 16))"
     )
   }
-
-  private func round(_ value: Double) -> String { "\((value * 100).rounded() / 100)" }
 
   private func padded(_ text: String, _ width: Int) -> String {
     text + String(repeating: " ", count: max(0, width - text.count))

@@ -30,7 +30,7 @@ struct Report: ParsableCommand {
     guard nodes.allSatisfy({ (2...20_000).contains($0) }) else {
       throw ValidationError("--nodes is \(nodes); allowed: 2 to 20000")
     }
-    guard (2...3600).contains(seconds) else { throw ValidationError("--seconds is \(seconds); allowed: 2 to 3600") }
+    try (2...3600).validate(seconds, of: "--seconds")
   }
 
   func run() throws {
@@ -74,7 +74,7 @@ struct Report: ParsableCommand {
       let peers = figures.peers
       lines.append(
         "| \(figures.options.nodes) | \(peers.least), \(peers.median), \(peers.most) | \(figures.p50) ms "
-          + "| \(figures.p99) ms | \(figures.longest) ms | \(round(figures.redundancy)) "
+          + "| \(figures.p99) ms | \(figures.longest) ms | \(twoDecimals(figures.redundancy)) "
           + "| \(Int(figures.bytesPerDelivery)) | \(figures.missing) of \(figures.deliveries) "
           + "| `\(String(figures.trace, radix: 16))` |")
     }
@@ -82,7 +82,7 @@ struct Report: ParsableCommand {
     for figures in measured {
       let needed = Double(max(1, figures.deliveries))
       let kinds = figures.messages.sorted { $0.bytes > $1.bytes }.map {
-        "\($0.name) \(round(Double($0.bytes) / needed))"
+        "\($0.name) \(twoDecimals(Double($0.bytes) / needed))"
       }
       lines.append("| \(figures.options.nodes) | \(kinds.joined(separator: ", ")) |")
     }
@@ -94,7 +94,7 @@ struct Report: ParsableCommand {
     let count = min(1000, nodes.max() ?? 100)
     let figures = ProfileFigures(nodes: count, changeSeconds: 3600)
     return """
-      When each of \(count) nodes changes its profile once an hour, profiles add \(round(figures.addedPercent)) % to \
+      When each of \(count) nodes changes its profile once an hour, profiles add \(twoDecimals(figures.addedPercent)) % to \
       the traffic. 5 s after the last change, \(figures.nodesBehind) nodes are missing a profile.
       """
   }
@@ -135,7 +135,7 @@ struct Report: ParsableCommand {
       lines.append(
         "| \(feeds) | \(missing) in \(behind) feeds | \(figures.overheadBytes) bytes | \(figures.comparingBytes) "
           + "| \(figures.askingBytes) | \(figures.framingBytes) "
-          + "| \(missing == 0 ? "–" : round(figures.roundTrips)) | \(figures.isEqual ? "yes" : "no") |")
+          + "| \(missing == 0 ? "–" : twoDecimals(figures.roundTrips)) | \(figures.isEqual ? "yes" : "no") |")
     }
     return lines.joined(separator: "\n")
   }
@@ -157,22 +157,18 @@ struct Report: ParsableCommand {
     var cut = PlanCut()
     cut.nodes = 10
     cut.seconds = 3600
-    let clock = ContinuousClock()
-    let begin = clock.now
+    let begin = ContinuousClock.now
     let result = SimulationRun(cut.applied(to: Plan(.calm, seed: 1))).run()
-    let took = begin.duration(to: clock.now)
-    let seconds = Double(took.components.seconds) + Double(took.components.attoseconds) / 1e18
+    let seconds = (ContinuousClock.now - begin) / .seconds(1)
     return """
       Simulating ten nodes for \(result.duration.seconds) s, with \(result.entries) entries, takes \
-      \(round(seconds)) s on one core: \(Int(Double(result.duration) / 1000 / seconds)) times faster than real time.
+      \(twoDecimals(seconds)) s on one core: \(Int(Double(result.duration) / 1000 / seconds)) times faster than real time.
       """
   }
 
   private func tell(_ text: String) {
     FileHandle.standardError.write(Data("measuring: \(text)\n".utf8))
   }
-
-  private func round(_ value: Double) -> String { "\((value * 100).rounded() / 100)" }
 
   private func percent(_ share: Double) -> String { "\((share * 100_000).rounded() / 1000) %" }
 }

@@ -38,10 +38,8 @@ struct Seeds: ParsableCommand {
 
   func validate() throws {
     try options.validate(seeds: seeds)
-    if let nodes, !(1...500).contains(nodes) { throw ValidationError("--nodes is \(nodes); allowed: 1 to 500") }
-    if let seconds, !(1...86_400).contains(seconds) {
-      throw ValidationError("--seconds is \(seconds); allowed: 1 to 86400")
-    }
+    try (1...500).validate(nodes, of: "--nodes")
+    try (1...86_400).validate(seconds, of: "--seconds")
     if options.timeLimit != nil {
       try SweepOptions.refuse(["--seed": seed != nil, "--twice": twice, "--ci": ci], with: "--time-limit")
     }
@@ -74,8 +72,7 @@ struct Seeds: ParsableCommand {
       SimulationRun(cut.applied(to: Plan(scenario, seed: seed))).run()
     }
     var batch = Batch()
-    let clock = ContinuousClock()
-    let begin = clock.now
+    let begin = ContinuousClock.now
     let end = sweep.run { _, result in
       batch.add(result)
       if !result.violations.isEmpty, !json, !tracesOnly { show(result) }
@@ -85,12 +82,7 @@ struct Seeds: ParsableCommand {
     if twice || ci, end.cause == .completion {
       batch.compare(with: try again()) { result in if !json { show(result) } }
     }
-    let took = begin.duration(to: clock.now)
-    if json {
-      print(batch.json(end: end))
-    } else {
-      print(batch.summary(seconds: Double(took.components.seconds) + Double(took.components.attoseconds) / 1e18))
-    }
+    print(json ? batch.json(end: end) : batch.summary(seconds: (ContinuousClock.now - begin) / .seconds(1)))
     if options.shorten, end.cause != .interrupt, let first = batch.failures.first { shortenRun(first) }
     throw end.exitCode(isBroken: !batch.failures.isEmpty)
   }

@@ -18,16 +18,14 @@ struct SweepOptions: ParsableArguments {
   var firstSeed: UInt64 { start ?? 1 }
 
   func validate() throws {
-    guard (1...256).contains(threads) else { throw ValidationError("--threads is \(threads); allowed: 1 to 256") }
-    if let timeLimit, !(1...10_000_000).contains(timeLimit) {
-      throw ValidationError("--time-limit is \(timeLimit); allowed: 1 to 10000000")
-    }
+    try (1...256).validate(threads, of: "--threads")
+    try (1...10_000_000).validate(timeLimit, of: "--time-limit")
     if json { try Self.refuse(["--shorten": shorten], with: "--json") }
   }
 
   /// Checks the options that each simulation declares for itself.
   func validate(seeds: Int) throws {
-    guard (1...10_000_000).contains(seeds) else { throw ValidationError("--seeds is \(seeds); allowed: 1 to 10000000") }
+    try (1...10_000_000).validate(seeds, of: "--seeds")
     guard firstSeed <= UInt64.max - UInt64(seeds - 1) else {
       throw ValidationError("--start is \(firstSeed), which leaves no room for \(seeds) seeds")
     }

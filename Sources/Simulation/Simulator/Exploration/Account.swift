@@ -67,30 +67,17 @@ struct Account {
     }
     for (index, operation) in context.registry.operations(of: number).enumerated() {
       if case .place(let body) = operation {
-        orders.append((Self.orderID(index, of: entry, network: context.genesis.networkID), body.gpus))
+        orders.append((MarketModel.orderID(UInt32(index), of: entry, network: context.genesis.networkID), body.gpus))
       }
       read(operation, at: entry.time, author)
     }
-  }
-
-  /// Id of the order that the operation at `index` of an entry places.
-  private static func orderID(_ index: Int, of entry: SignedEntry, network: NetworkID) -> OrderID {
-    var bytes = Array("p2pnode/order/v1".utf8) + [0]
-    network.append(to: &bytes)
-    entry.author.append(to: &bytes)
-    for shift in stride(from: 56, through: 0, by: -8) {
-      bytes.append(UInt8(truncatingIfNeeded: entry.sequence >> shift))
-    }
-    for shift in stride(from: 24, through: 0, by: -8) { bytes.append(UInt8(truncatingIfNeeded: index >> shift)) }
-    return Blake2b.hash(bytes)
   }
 
   private mutating func read(_ operation: Operation, at time: Timestamp, _ author: Int) {
     switch operation {
     case .propose(let signed): propose(signed)
     case .accept(let signed, _):
-      let trade: TradeID = Blake2b.hash(signed.bytes)
-      note(trade, signed.statement)
+      let trade = note(signed)
       if deals[trade]?.isAccepted == nil, answers[trade] == nil {
         deals[trade]?.isAccepted = true
         deals[trade]?.acceptedAt = time
@@ -119,15 +106,16 @@ struct Account {
   }
 
   private mutating func propose(_ signed: Signed<Terms>) {
-    let trade: TradeID = Blake2b.hash(signed.bytes)
-    note(trade, signed.statement)
+    let trade = note(signed)
     deals[trade]?.isProposed = true
   }
 
-  private mutating func note(_ trade: TradeID, _ terms: Terms) {
-    guard deals[trade] == nil else { return }
-    deals[trade] = Deal(terms: terms)
+  private mutating func note(_ signed: Signed<Terms>) -> TradeID {
+    let trade: TradeID = Blake2b.hash(signed.bytes)
+    guard deals[trade] == nil else { return trade }
+    deals[trade] = Deal(terms: signed.statement)
     trades.append(trade)
+    return trade
   }
 
   private func index(of purchase: PurchaseID) -> Int? { purchases.firstIndex { $0.id == purchase } }

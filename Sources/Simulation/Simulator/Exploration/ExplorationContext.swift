@@ -17,11 +17,7 @@ final class ExplorationContext {
     self.market = market
     genesis = SmallMarket.genesis()
     registry = EntryRegistry(genesis: genesis)
-    identities = (0..<market.nodeCount).map { number in
-      var seed = [UInt8](repeating: 0, count: Identity.seedByteCount)
-      seed[0] = UInt8(number + 1)
-      return Identity(seed: seed)
-    }
+    identities = (0..<market.nodeCount).map { VirtualNetwork.identity($0 + 1) }
     ids = identities.map(\.nodeID)
     start = SmallMarket.epoch - 1000
   }

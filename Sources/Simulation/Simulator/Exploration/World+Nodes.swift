@@ -29,6 +29,10 @@ extension World {
     perform(effects, at: node, time: time)
   }
 
+  private mutating func receive(_ message: [UInt8], from peer: Int, at node: Int, time: Timestamp) {
+    handle(.received(link(peer), PeerMessage(message)), at: node, time: time)
+  }
+
   private mutating func perform(_ first: [NodeEffect], at node: Int, time: Timestamp) {
     var effects = first
     var events: [NodeEvent] = []
@@ -130,10 +134,10 @@ extension World {
     if nodes[node].core?.peers.contains(where: { $0.connection == link(author) }) == false {
       connect(node, to: author, time: time)
     }
-    handle(.received(link(author), PeerMessage(context.registry.push(number))), at: node, time: time)
+    receive(context.registry.push(number), from: author, at: node, time: time)
     refresh(node)
     let once = nodes[node].fingerprint
-    handle(.received(link(author), PeerMessage(context.registry.push(number))), at: node, time: time)
+    receive(context.registry.push(number), from: author, at: node, time: time)
     refresh(node)
     if nodes[node].fingerprint != once { fail(.notIdempotent, "\(node) gets \(author):\(sequence) again") }
   }
@@ -203,15 +207,15 @@ extension World {
       hello.yourSequence = UInt64(held.count)
       hello.yourEntry = .init(context.registry[last].id.bytes)
     }
-    handle(.received(link(peer), PeerMessage(OutgoingMessage.encode(.hello(hello)))), at: node, time: time)
+    receive(OutgoingMessage.encode(.hello(hello)), from: peer, at: node, time: time)
     // Until the first peer has told how new its book is, a node writes nothing.
-    handle(.received(link(peer), PeerMessage(OutgoingMessage.encode(.ping(WirePing())))), at: node, time: time)
+    receive(OutgoingMessage.encode(.ping(WirePing())), from: peer, at: node, time: time)
   }
 
   private mutating func join(_ node: Int, by peer: Int, time: Timestamp) {
     var neighbour = WireNeighbour()
     neighbour.kind = .random
-    handle(.received(link(peer), PeerMessage(OutgoingMessage.encode(.neighbour(neighbour)))), at: node, time: time)
+    receive(OutgoingMessage.encode(.neighbour(neighbour)), from: peer, at: node, time: time)
   }
 
   /// Delivers the entries of a node's own feed that only its peers still hold.
@@ -219,7 +223,7 @@ extension World {
     for peer in peers {
       for number in nodes[peer].disk[node].dropFirst(nodes[node].disk[node].count) {
         nodes[node].given[node] |= 1 << context.registry[number].sequence
-        handle(.received(link(peer), PeerMessage(context.registry.push(number))), at: node, time: time)
+        receive(context.registry.push(number), from: peer, at: node, time: time)
       }
     }
   }

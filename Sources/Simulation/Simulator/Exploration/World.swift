@@ -46,10 +46,8 @@ struct World {
         }
       }
     }
-    for node in nodes.indices {
-      if market.isTaker(node) {
-        handle(.command(1, .place(market.body(of: node, genesis: genesis))), at: node, time: time(of: node))
-      }
+    for node in nodes.indices where market.isTaker(node) {
+      handle(.command(1, .place(market.body(of: node, genesis: genesis))), at: node, time: time(of: node))
     }
     for node in nodes.indices { refresh(node) }
     judge()

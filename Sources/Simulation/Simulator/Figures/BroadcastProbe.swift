@@ -22,8 +22,8 @@ public final class BroadcastProbe: Observer {
   private var publishedAt: ContiguousArray<Int64> = []
   private var numbers: [NodeID: EntryNumber] = [:]
   private var isMeasuring = false
-  /// Expected deliveries of the entries published during the measurement.
-  private var due: Int64 = 0
+  /// Expected deliveries of the entries published during the measurement: each entry to each node except its author.
+  public private(set) var expected: Int64 = 0
   /// Number of nodes that should have each entry.
   public var audience: Int
 
@@ -39,7 +39,7 @@ public final class BroadcastProbe: Observer {
     delivery = Histogram()
     recent = Histogram()
     published = 0
-    due = 0
+    expected = 0
     isMeasuring = true
   }
 
@@ -50,10 +50,7 @@ public final class BroadcastProbe: Observer {
   public func split() { recent = Histogram() }
 
   /// Number of deliveries still missing.
-  public var missing: Int64 { due - delivery.count }
-
-  /// Number of expected deliveries: each entry to each node except its author.
-  public var expected: Int64 { due }
+  public var missing: Int64 { expected - delivery.count }
 
   /// Counts a message.
   public func sends(_ message: [UInt8], from node: VirtualNode, over link: ConnectionID) {
@@ -80,7 +77,7 @@ public final class BroadcastProbe: Observer {
     while publishedAt.count <= Int(number) { publishedAt.append(-1) }
     publishedAt[Int(number)] = network.clock
     published += 1
-    due += Int64(audience - 1)
+    expected += Int64(audience - 1)
   }
 
   /// Not measured.

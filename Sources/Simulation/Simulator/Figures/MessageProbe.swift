@@ -76,7 +76,6 @@ private struct FieldReader {
   var bytes: Slice<UnsafeRawBufferPointer>
 
   struct Field {
-    let number: UInt64
     /// The content of a length-delimited field; nil for other wire types.
     let body: Slice<UnsafeRawBufferPointer>?
   }
@@ -84,22 +83,22 @@ private struct FieldReader {
   mutating func next() -> Field? {
     guard let tag = varint() else { return nil }
     switch tag & 7 {
-    case 0: return varint().map { _ in Field(number: tag >> 3, body: nil) }
-    case 1: return skip(8, tag)
-    case 5: return skip(4, tag)
+    case 0: return varint().map { _ in Field(body: nil) }
+    case 1: return skip(8)
+    case 5: return skip(4)
     case 2:
       guard let length = varint(), length <= UInt64(bytes.count) else { return nil }
       let body = bytes.prefix(Int(length))
       bytes = bytes.dropFirst(Int(length))
-      return Field(number: tag >> 3, body: body)
+      return Field(body: body)
     default: return nil
     }
   }
 
-  private mutating func skip(_ count: Int, _ tag: UInt64) -> Field? {
+  private mutating func skip(_ count: Int) -> Field? {
     guard bytes.count >= count else { return nil }
     bytes = bytes.dropFirst(count)
-    return Field(number: tag >> 3, body: nil)
+    return Field(body: nil)
   }
 
   private mutating func varint() -> UInt64? {

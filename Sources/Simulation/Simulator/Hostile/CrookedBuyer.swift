@@ -69,16 +69,18 @@ final class CrookedBuyer {
     let gpus = offers.reduce(0) { $0 + $1.gpus }
     let window = SlotRange(
       start: offers.map(\.start).min() ?? offers[0].start,
-      end: (offers.map(\.start).max() ?? offers[0].start) + offers[0].slots)
+      end: (offers.map(\.start).max() ?? offers[0].start) + 1)
     let bid = Bid(
-      gpuClasses: [GPUClassIndex(0)], gpus: gpus, durationSlots: offers[0].slots, window: window,
+      gpuClasses: [GPUClassIndex(0)], gpus: gpus, durationSlots: 1, window: window,
       price: Price(micros: 900_000_000), minimumGPUs: 1, expiry: network.genesis.start(of: window.end))
-    let id = OperationPosition(
-      author: draft.identity.nodeID, time: time, sequence: draft.head.sequence + 1, index: 0
-    ).orderID(network: network.genesis.networkID)
+    let id = draft.nextOrderID()
     let confirmBy = time + 2 * network.genesis.limits.proposalMilliseconds
-    let terms = offers.map {
-      self.terms($0, bid: id, buyer: draft.identity.nodeID, at: time, confirmBy, network.genesis)
+    let terms = offers.map { piece in
+      var terms = draft.terms(
+        offer: piece.offer.id, bid: id, provider: piece.offer.owner, gpus: piece.gpus,
+        SlotRange(start: piece.start, end: piece.start + 1), price: piece.offer.price, at: time, nonce: chance.next())
+      terms.leg = Terms.Leg(purchase: Blake2b.hash([]), confirmBy: confirmBy)
+      return terms
     }
     let legs = draft.purchase(terms)
     var other = draft
@@ -97,12 +99,11 @@ final class CrookedBuyer {
       legs: legs.map(\.statement), trades: legs.map { Blake2b.hash($0.bytes) }, confirmBy: confirmBy)
   }
 
-  /// The part of an offer that it buys.
+  /// The part of an offer that it buys, for one slot.
   private struct Piece {
     let offer: OrderState
     let gpus: Int32
     let start: Slot
-    let slots: Int64
   }
 
   /// Parts of two or three offers, all for one slot.
@@ -116,23 +117,10 @@ final class CrookedBuyer {
       let gpus = body.minimumGPUs
       let range = SlotRange(start: max(earliest, body.window.start), end: body.window.end)
       guard let start = offer.calendar?.earliestStart(gpus: gpus, slots: 1, within: range) else { continue }
-      pieces.append(Piece(offer: offer, gpus: gpus, start: start, slots: 1))
+      pieces.append(Piece(offer: offer, gpus: gpus, start: start))
     }
     pieces.shuffle(using: &chance)
     return Array(pieces.prefix(2 + Int(chance.next() % 2)))
-  }
-
-  private func terms(
-    _ piece: Piece, bid: OrderID, buyer: NodeID, at time: Timestamp, _ confirmBy: Timestamp, _ genesis: Genesis
-  ) -> Terms {
-    Terms(
-      offer: piece.offer.id, bid: bid, provider: piece.offer.owner, buyer: buyer, takerSide: .bid,
-      gpuClass: genesis.gpuClass(at: GPUClassIndex(0)).id, gpus: piece.gpus, start: genesis.start(of: piece.start),
-      end: genesis.start(of: piece.start + piece.slots), price: piece.offer.price,
-      total: genesis.total(piece.offer.price, gpus: piece.gpus, slots: piece.slots) ?? Amount(micros: 0),
-      currency: genesis.currency, deadline: time + genesis.limits.proposalMilliseconds, makerSequence: 0,
-      makerHead: Head.origin(of: genesis.networkID).entry, nonce: Terms.Nonce(high: 0, low: chance.next()),
-      leg: Terms.Leg(purchase: Blake2b.hash([]), confirmBy: confirmBy))
   }
 
   // MARK: Closing

@@ -10,16 +10,12 @@ struct Draft {
   let genesis: Genesis
   private(set) var entries: [SignedEntry] = []
 
-  init(identity: Identity, genesis: Genesis) {
-    self.identity = identity
-    self.genesis = genesis
-  }
-
   var head: Head { entries.last?.head ?? .origin(of: genesis.networkID) }
 
-  /// Id of the order that the first entry places.
-  var orderID: OrderID {
-    OperationPosition(author: identity.nodeID, time: .zero, sequence: 1, index: 0).orderID(network: genesis.networkID)
+  /// Id of the order that the operation at `index` of the next entry places.
+  func nextOrderID(index: Int = 0) -> OrderID {
+    OperationPosition(author: identity.nodeID, time: .zero, sequence: head.sequence + 1, index: UInt32(index))
+      .orderID(network: genesis.networkID)
   }
 
   @discardableResult
@@ -32,19 +28,18 @@ struct Draft {
     return entry
   }
 
-  /// A signed proposal by this renter for one GPU.
-  func propose(
-    offer: OrderID, bid: OrderID, provider: NodeID, _ window: SlotRange, at time: Timestamp, nonce: UInt64
-  ) -> Signed<Terms> {
-    let price = Price(micros: 500_000_000)
-    let terms = Terms(
+  /// The terms that this renter proposes for some GPUs of the first class.
+  func terms(
+    offer: OrderID, bid: OrderID, provider: NodeID, gpus: Int32, _ window: SlotRange, price: Price, at time: Timestamp,
+    nonce: UInt64
+  ) -> Terms {
+    Terms(
       offer: offer, bid: bid, provider: provider, buyer: identity.nodeID, takerSide: .bid,
-      gpuClass: genesis.gpuClass(at: GPUClassIndex(0)).id, gpus: 1, start: genesis.start(of: window.start),
+      gpuClass: genesis.gpuClass(at: GPUClassIndex(0)).id, gpus: gpus, start: genesis.start(of: window.start),
       end: genesis.start(of: window.end), price: price,
-      total: genesis.total(price, gpus: 1, slots: window.count) ?? Amount(micros: 0), currency: genesis.currency,
+      total: genesis.total(price, gpus: gpus, slots: window.count) ?? Amount(micros: 0), currency: genesis.currency,
       deadline: time + genesis.limits.proposalMilliseconds, makerSequence: 0,
       makerHead: Head.origin(of: genesis.networkID).entry, nonce: Terms.Nonce(high: 0, low: nonce))
-    return terms.signed(by: identity, network: genesis.networkID)
   }
 
   /// This provider's acceptance, for its next entry.

@@ -173,18 +173,17 @@ enum Proto {
 
 extension [UInt8] {
   /// Whether the bytes of an identifier occur in these bytes.
-  func contains<Tag>(_ identifier: Identifier<Tag>) -> Bool {
-    identifier.withBytes { firstRange(of: $0) != nil }
-  }
+  func contains<Tag>(_ identifier: Identifier<Tag>) -> Bool { identifier.withBytes { contains(run: $0) } }
 
-  /// Index of the first occurrence of `other`.
-  private func firstRange(of other: UnsafeRawBufferPointer) -> Int? {
+  /// Whether a signature occurs in these bytes.
+  func contains(_ signature: Signature) -> Bool { signature.withBytes { contains(run: $0) } }
+
+  private func contains(run: UnsafeRawBufferPointer) -> Bool {
     withUnsafeBytes { bytes in
-      guard bytes.count >= other.count, let first = other.first else { return nil }
-      for start in 0...(bytes.count - other.count) where bytes[start] == first {
-        if UnsafeRawBufferPointer(rebasing: bytes[start..<start + other.count]).elementsEqual(other) { return start }
+      guard bytes.count >= run.count, let first = run.first else { return false }
+      return (0...(bytes.count - run.count)).contains { start in
+        bytes[start] == first && bytes[start..<start + run.count].elementsEqual(run)
       }
-      return nil
     }
   }
 }

@@ -39,10 +39,7 @@ final class SilentMaker: Participant {
     offers = []
     if !isEnding {
       for _ in 0..<Self.offerCount {
-        offers.append(
-          OperationPosition(
-            author: nodeID, time: network.time, sequence: draft.head.sequence + 1, index: UInt32(operations.count)
-          ).orderID(network: network.genesis.networkID))
+        offers.append(draft.nextOrderID(index: operations.count))
         operations.append(.place(.offer(offer)))
       }
     }

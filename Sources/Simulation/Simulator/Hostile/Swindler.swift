@@ -45,12 +45,16 @@ final class Swindler: Participant {
         gpuClasses: [GPUClassIndex(0)], gpus: 2, durationSlots: 6, window: window, price: Price(micros: 1000),
         minimumGPUs: 1, expiry: expiry))
     var sold = Draft(identity: provider, genesis: genesis)
+    let offerID = sold.nextOrderID()
     sold.append([.place(offer)], at: time)
     var bought = Draft(identity: renter, genesis: genesis)
+    let bidID = bought.nextOrderID()
     bought.append([.place(bid)], at: time)
-    let first = sold.orderID
     let proposals = (0..<2).map { nonce in
-      bought.propose(offer: first, bid: bought.orderID, provider: provider.nodeID, window, at: time, nonce: nonce)
+      bought.terms(
+        offer: offerID, bid: bidID, provider: provider.nodeID, gpus: 1, window, price: offer.price, at: time,
+        nonce: nonce
+      ).signed(by: renter, network: genesis.networkID)
     }
     bought.append(proposals.map { .propose($0) }, at: time)
     switch kind {

@@ -27,7 +27,6 @@ struct Reach {
 
   /// Puts participants into groups that cannot reach each other, except for the directions in `oneWay`.
   mutating func split(_ groupOf: [Int: UInt8], groupCount: Int, oneWay: [(from: Int, to: Int)]) {
-    heal()
     for index in groups.indices { groups[index] = groupOf[index] ?? 0 }
     self.groupCount = groupCount
     passes = Array(repeating: false, count: groupCount * groupCount)

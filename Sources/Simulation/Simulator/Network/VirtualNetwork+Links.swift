@@ -77,22 +77,19 @@ extension VirtualNetwork {
   package func dial(_ address: PeerAddress, from caller: VirtualNode) {
     note(.dial, caller.index)
     tell("\(caller.index) dials \(address)")
-    guard let callee = index(of: address) else {
-      return schedule(Dial(caller: caller.index, life: caller.life, address: address, callee: nil), after: 50_000)
+    func schedule(reaching callee: Int?, after microseconds: Int64) {
+      let dial = Dial(caller: caller.index, life: caller.life, address: address, callee: callee)
+      events.insert(.dial, at: clock + microseconds, subject: Int32(caller.index), payload: dials.put(dial))
     }
+    guard let callee = index(of: address) else { return schedule(reaching: nil, after: 50_000) }
     guard reach.connects(caller.index, callee), participants[callee].isListening,
       virtualNodes[callee]?.isResting != true
     else {
-      let wait = Int64.random(in: 10_000...3_000_000, using: &networkChance)
-      return schedule(Dial(caller: caller.index, life: caller.life, address: address, callee: nil), after: wait)
+      return schedule(reaching: nil, after: Int64.random(in: 10_000...3_000_000, using: &networkChance))
     }
     // One round trip for TCP and one for the first two handshake messages.
     let wait = 4 * latencyMicroseconds(caller.index, callee) + packetDelay(bytes: 256)
-    schedule(Dial(caller: caller.index, life: caller.life, address: address, callee: callee), after: wait)
-  }
-
-  private func schedule(_ dial: Dial, after microseconds: Int64) {
-    events.insert(.dial, at: clock + microseconds, subject: Int32(dial.caller), payload: dials.put(dial))
+    schedule(reaching: callee, after: wait)
   }
 
   func dialArrives(_ dial: Dial) {

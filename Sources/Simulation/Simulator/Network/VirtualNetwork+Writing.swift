@@ -24,8 +24,6 @@ extension VirtualNetwork {
   }
 
   private func send(_ message: WirePeerMessage.OneOf_Message, over link: ConnectionID, from participant: Int) {
-    var out = WirePeerMessage()
-    out.message = message
-    send(out.encoded(), priority: .urgent, over: link, from: participant)
+    send(OutgoingMessage.encode(message), priority: .urgent, over: link, from: participant)
   }
 }

@@ -130,18 +130,20 @@ public final class VirtualNetwork {
     case .action: actions.take(event.payload)()
     case .post:
       let posted = posts.take(event.payload)
-      if let node = virtualNodes[Int(event.subject)], node.life == Int(event.life) { node.post(posted) }
+      node(of: event)?.post(posted)
     case .serve:
       let service = services.take(event.payload)
-      if let node = virtualNodes[Int(event.subject)], node.life == Int(event.life) { node.serve(service) }
-    case .wake, .drain, .commit:
-      guard let node = virtualNodes[Int(event.subject)], node.life == Int(event.life) else { return }
-      switch event.kind {
-      case .wake: node.wake(event.payload)
-      case .drain: node.drain()
-      default: node.endCommit()
-      }
+      node(of: event)?.serve(service)
+    case .wake: node(of: event)?.wake(event.payload)
+    case .drain: node(of: event)?.drain()
+    case .commit: node(of: event)?.endCommit()
     }
+  }
+
+  /// The node that an event is for; nil if the event belongs to an earlier life.
+  private func node(of event: Event) -> VirtualNode? {
+    guard let node = virtualNodes[Int(event.subject)], node.life == Int(event.life) else { return nil }
+    return node
   }
 
   // MARK: Nodes
@@ -202,9 +204,6 @@ public final class VirtualNetwork {
     let index = parts[2] << 8 | parts[3]
     return participants.indices.contains(index) && Self.host(of: index) == address.host ? index : nil
   }
-
-  /// Number of pending events.
-  var pendingEvents: Int { events.count }
 
   // MARK: Trace
 

@@ -106,9 +106,7 @@ extension VirtualNode {
   /// Posts an event after a random delay, or immediately when the range is zero.
   private func later(_ range: ClosedRange<Int64>, _ event: NodeEvent) {
     guard range != 0...0 else { return post(event) }
-    network.events.insert(
-      .post, at: network.clock + network.span(range), subject: Int32(index), life: Int32(life),
-      payload: network.posts.put(event))
+    schedule(.post, afterMicroseconds: network.span(range), payload: network.posts.put(event))
   }
 
   // MARK: The disk
@@ -139,19 +137,14 @@ extension VirtualNode {
   private func beginCommit() {
     guard store.beginCommit() else { return }
     guard network.conditions.commit != 0...0 || isStoreFailing else { return endCommit() }
-    endCommitLater(network.conditions.commit)
-  }
-
-  private func endCommitLater(_ range: ClosedRange<Int64>) {
-    network.events.insert(
-      .commit, at: network.clock + network.span(range), subject: Int32(index), life: Int32(life))
+    schedule(.commit, afterMicroseconds: network.span(network.conditions.commit))
   }
 
   func endCommit() {
     guard !isStoreFailing else {
       if !hasReportedFailure { post(.storeFailed("no space left")) }
       hasReportedFailure = true
-      return endCommitLater(500...500)
+      return schedule(.commit, afterMicroseconds: 500_000)
     }
     if hasReportedFailure { post(.storeRecovered) }
     hasReportedFailure = false
@@ -185,9 +178,7 @@ extension VirtualNode {
 
   private func schedule(_ service: Service, after range: ClosedRange<Int64>) {
     guard range != 0...0 else { return serve(service) }
-    network.events.insert(
-      .serve, at: network.clock + network.span(range), subject: Int32(index), life: Int32(life),
-      payload: network.services.put(service))
+    schedule(.serve, afterMicroseconds: network.span(range), payload: network.services.put(service))
   }
 
   /// Sends the next part of an answer from the committed entries, as much as fits into one message.

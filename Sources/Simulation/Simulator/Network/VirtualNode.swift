@@ -242,8 +242,12 @@ public final class VirtualNode: Participant {
     guard !isDraining else { return }
     isDraining = true
     if network.conditions.batching == 0...0 { return drain() }
-    network.events.insert(
-      .drain, at: network.clock + network.span(network.conditions.batching), subject: Int32(index), life: Int32(life))
+    schedule(.drain, afterMicroseconds: network.span(network.conditions.batching))
+  }
+
+  /// Schedules an event for this life of the node.
+  func schedule(_ kind: EventKind, afterMicroseconds delay: Int64, payload: Int32 = 0) {
+    network.events.insert(kind, at: network.clock + delay, subject: Int32(index), life: Int32(life), payload: payload)
   }
 
   /// Handles the queued events, including those posted meanwhile.
@@ -291,9 +295,7 @@ public final class VirtualNode: Participant {
     guard due != wakeAt else { return }
     wakeAt = due
     wakeCount &+= 1
-    network.events.insert(
-      .wake, at: network.clock + (due - time).milliseconds * 1000, subject: Int32(index), life: Int32(life),
-      payload: wakeCount)
+    schedule(.wake, afterMicroseconds: (due - time).milliseconds * 1000, payload: wakeCount)
   }
 
   // MARK: Effects
@@ -341,20 +343,16 @@ public final class VirtualNode: Participant {
 
   /// Gives a command; the answer comes in ``replies``.
   @discardableResult
-  public func command(_ command: OrderCommand) -> CommandID {
-    defer { nextCommand += 1 }
-    network.note(.command, index, nextCommand)
-    unanswered.insert(nextCommand)
-    post(.command(nextCommand, command))
-    return nextCommand
-  }
+  public func command(_ command: OrderCommand) -> CommandID { issue { .command($0, command) } }
 
   /// Hands the node's feed over to a new key; the answer comes in ``rotations``.
-  public func rotate(_ signed: Signed<Handover>) -> CommandID {
+  public func rotate(_ signed: Signed<Handover>) -> CommandID { issue { .rotate($0, signed) } }
+
+  private func issue(_ event: (CommandID) -> NodeEvent) -> CommandID {
     defer { nextCommand += 1 }
     network.note(.command, index, nextCommand)
     unanswered.insert(nextCommand)
-    post(.rotate(nextCommand, signed))
+    post(event(nextCommand))
     return nextCommand
   }
 

@@ -67,6 +67,11 @@ struct PlanDraw {
     return scenario == kind || [.swarm, .versions].contains(scenario) && drawn
   }
 
+  /// Adds a kind of step, with a weight drawn from the range.
+  private mutating func add(weight: ClosedRange<Int64>, _ draw: @escaping (inout PlanDraw) -> Action) {
+    weights.append((Int(number(weight)), draw))
+  }
+
   private mutating func action() -> Action {
     var rest = Int(number(0...Int64(weights.reduce(0) { $0 + $1.weight } - 1)))
     for (weight, draw) in weights {
@@ -85,69 +90,49 @@ struct PlanDraw {
     conditions.duplicationPerMille = number(0...100)
     conditions.slowLinkPercent = percent(50) ? number(10...60) : 0
     conditions.slowBytesPerSecond = number(4...64) * 1024
-    weights.append((Int(number(1...8)), { .reset($0.node(), $0.node()) }))
+    add(weight: 1...8) { .reset($0.node(), $0.node()) }
   }
 
   private mutating func drawStorage() {
     guard has(.storage, 45) else { return }
     if weights.count == 3, percent(40) {
       // Only other nodes can give back the lost end of the feed, so nodes do not crash in such a run.
-      weights.append(
-        (
-          Int(number(1...6)),
-          {
-            .restoreBackup(
-              node: $0.node(), entries: Int($0.number(1...4)), downMilliseconds: $0.number(10...3000))
-          }
-        ))
+      add(weight: 1...6) {
+        .restoreBackup(
+          node: $0.node(), entries: Int($0.number(1...4)), downMilliseconds: $0.number(10...3000))
+      }
       return
     }
     let silent = percent(40)
-    weights.append(
-      (
-        Int(number(1...8)),
-        {
-          .crash(
-            node: $0.node(), survivingPercent: Int($0.number(0...2) * 50), isSilent: silent && $0.percent(50),
-            downMilliseconds: $0.number(10...20_000))
-        }
-      ))
-    weights.append(
-      (Int(number(0...3)), { .diskFailure(node: $0.node(), duration: $0.number(10...8000)) }))
-    weights.append(
-      (
-        Int(number(0...2)),
-        { .slowDisks(by: $0.number(50...2000), duration: $0.number(1000...10_000)) }
-      ))
-    weights.append(
-      (Int(number(0...3)), { .readError(node: $0.node(), feed: $0.pick(), downMilliseconds: $0.number(10...5000)) }))
+    add(weight: 1...8) {
+      .crash(
+        node: $0.node(), survivingPercent: Int($0.number(0...2) * 50), isSilent: silent && $0.percent(50),
+        downMilliseconds: $0.number(10...20_000))
+    }
+    add(weight: 0...3) { .diskFailure(node: $0.node(), duration: $0.number(10...8000)) }
+    add(weight: 0...2) { .slowDisks(by: $0.number(50...2000), duration: $0.number(1000...10_000)) }
+    add(weight: 0...3) { .readError(node: $0.node(), feed: $0.pick(), downMilliseconds: $0.number(10...5000)) }
   }
 
   private mutating func drawPartitions() {
     guard has(.partition, 45) else { return }
     let oneWay = percent(40)
-    weights.append(
-      (
-        Int(number(1...8)),
-        { draw in
-          let parts = draw.number(1...3)
-          return .partition(
-            parts: (0..<16).map { _ in Int(draw.number(0...parts)) }, isOneWay: oneWay && draw.percent(50),
-            breakingPercent: draw.number(0...2) * 50)
-        }
-      ))
-    weights.append((Int(number(1...6)), { _ in .heal }))
+    add(weight: 1...8) { draw in
+      let parts = draw.number(1...3)
+      return .partition(
+        parts: (0..<16).map { _ in Int(draw.number(0...parts)) }, isOneWay: oneWay && draw.percent(50),
+        breakingPercent: draw.number(0...2) * 50)
+    }
+    add(weight: 1...6) { _ in .heal }
   }
 
   private mutating func drawChurn() {
     guard has(.churn, 35) else { return }
-    weights.append((Int(number(1...3)), { .join(bootstrap: $0.node()) }))
-    weights.append((Int(number(0...2)), { .leave(node: $0.node()) }))
-    weights.append(
-      (
-        Int(number(1...6)),
-        { .crash(node: $0.node(), survivingPercent: 100, isSilent: false, downMilliseconds: $0.number(10...20_000)) }
-      ))
+    add(weight: 1...3) { .join(bootstrap: $0.node()) }
+    add(weight: 0...2) { .leave(node: $0.node()) }
+    add(weight: 1...6) {
+      .crash(node: $0.node(), survivingPercent: 100, isSilent: false, downMilliseconds: $0.number(10...20_000))
+    }
   }
 
   private mutating func drawClocks() {
@@ -156,7 +141,7 @@ struct PlanDraw {
     conditions.clockOffset = -most...most
     conditions.clockDriftPerMillion = number(0...500)
     let step = percent(30) ? 15_000 : genesis.limits.skewMilliseconds
-    weights.append((Int(number(0...5)), { .setClock(node: $0.node(), offset: $0.number(-step...step)) }))
+    add(weight: 0...5) { .setClock(node: $0.node(), offset: $0.number(-step...step)) }
   }
 
   private mutating func drawHostile(seed: UInt64) -> [Behaviour] {

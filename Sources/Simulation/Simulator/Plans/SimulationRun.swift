@@ -47,9 +47,8 @@ public final class SimulationRun {
   let inspector: Inspector
   /// Placed orders, from which cancels and amends choose.
   private var placed: [(node: VirtualNode, command: CommandID)] = []
-  private var usual: Conditions
   /// Forks known to the honest nodes when the faults stopped: each author with the sequence of its first fork.
-  private var forks: [(author: NodeID, sequence: UInt64)] = []
+  private(set) var knownForks: [(author: NodeID, sequence: UInt64)] = []
   private(set) var swindlers: [Swindler] = []
   private var rotationCount = 0
   private(set) var isOver = false
@@ -63,7 +62,6 @@ public final class SimulationRun {
   /// - Parameter log: receives one line for each event.
   public init(_ plan: Plan, log: ((String) -> Void)? = nil) {
     self.plan = plan
-    usual = plan.conditions
     var calm = Conditions()
     calm.latency = plan.conditions.latency
     calm.clockOffset = plan.conditions.clockOffset
@@ -100,7 +98,7 @@ public final class SimulationRun {
   }
 
   private func safetyPhase() {
-    network.conditions = usual
+    network.conditions = plan.conditions
     let start = network.elapsed
     for step in plan.steps {
       advance(to: start + step.at)
@@ -180,7 +178,9 @@ public final class SimulationRun {
     let first = network.addNode(
       identity: identity, bootstrap: [0], misconduct: Misconduct(behaviour, seed: seed),
       genesis: behaviour == .foreigner ? SimulatedMarket.genesis(retry: 5001) : nil)
-    keepActing(first)
+    keepActing { [unowned first] isOver in
+      if first.isListening, !(isOver && behaviour == .flooder) { first.misconduct?.act(at: first) }
+    }
     switch behaviour {
     case .twins:
       let last = max(0, plan.nodes - 1)
@@ -203,14 +203,6 @@ public final class SimulationRun {
       guard !isOver || plan.hostilePersist else { return }
       act(isOver)
       keepActing(act)
-    }
-  }
-
-  private func keepActing(_ node: VirtualNode) {
-    network.schedule(after: 300) { [unowned self, unowned node] in
-      guard !isOver || plan.hostilePersist else { return }
-      if node.isListening, !(isOver && node.misconduct?.behaviour == .flooder) { node.misconduct?.act(at: node) }
-      keepActing(node)
     }
   }
 
@@ -254,7 +246,9 @@ public final class SimulationRun {
     case .slowDisks(let more, let span):
       let commit = network.conditions.commit
       network.conditions.commit = commit.lowerBound...commit.upperBound + more.milliseconds
-      network.schedule(after: span) { [unowned self] in if !isOver { network.conditions.commit = usual.commit } }
+      network.schedule(after: span) { [unowned self] in
+        if !isOver { network.conditions.commit = plan.conditions.commit }
+      }
     case .setClock(let number, let offset):
       let node = honest(number)
       network.tell("the clock of \(node.index) is set to \(offset) ms off")
@@ -372,8 +366,6 @@ public final class SimulationRun {
         }
       }
     }
-    forks = first.sorted { $0.key < $1.key }.map { (author: $0.key, sequence: $0.value) }
+    knownForks = first.sorted { $0.key < $1.key }.map { (author: $0.key, sequence: $0.value) }
   }
-
-  var knownForks: [(author: NodeID, sequence: UInt64)] { forks }
 }

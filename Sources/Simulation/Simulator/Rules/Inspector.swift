@@ -23,7 +23,6 @@ final class Inspector: Observer {
   private var timeOf: [EntryID: Timestamp] = [:]
   /// The published entries of honest authors, by sequence.
   private var published: [NodeID: [UInt64: EntryID]] = [:]
-  private var honest: Set<NodeID> = []
   /// The last applied sequence of each honest author, and later entries that were seen early. Gaps occur when an entry
   /// became durable in a crash: it is only seen when its author sends it.
   private var applied: [NodeID: UInt64] = [:]
@@ -35,10 +34,7 @@ final class Inspector: Observer {
   }
 
   /// Marks a node as honest. Has to be called before the node starts.
-  func trust(_ node: NodeID) {
-    honest.insert(node)
-    market.honest.insert(node)
-  }
+  func trust(_ node: NodeID) { market.honest.insert(node) }
 
   func report(_ rule: Violation.Rule, _ details: @autoclosure () -> String) {
     guard violations.count < 20 else { return }
@@ -51,7 +47,7 @@ final class Inspector: Observer {
 
   func sends(_ message: [UInt8], from node: VirtualNode, over link: ConnectionID) {
     guard let entry = undurable[node.index] else { return }
-    if message.contains(entry.id) || message.containsSignature(entry.signature) {
+    if message.contains(entry.id) || message.contains(entry.signature) {
       report(.sentBeforeDurable, "entry \(entry.sequence) of node \(node.index)")
     }
   }
@@ -82,7 +78,7 @@ final class Inspector: Observer {
   func died(_ node: VirtualNode) { undurable[node.index] = nil }
 
   func disconnects(_ cause: DisconnectCause, from participant: any Participant, at node: VirtualNode) {
-    guard node.isHonest, honest.contains(participant.nodeID) else { return }
+    guard node.isHonest, market.honest.contains(participant.nodeID) else { return }
     switch cause {
     case .misbehaved, .banned: report(.honestAccused, "\(node.index) says of \(participant.index): \(cause)")
     default: break
@@ -94,7 +90,7 @@ final class Inspector: Observer {
   /// Handles an entry that has become public: it is durable at its author, or on another node's disk.
   private func publish(_ entry: SignedEntry, _ number: EntryNumber, at node: VirtualNode) {
     guard checked.insert(number).inserted else { return }
-    if honest.contains(entry.author) {
+    if market.honest.contains(entry.author) {
       let earlier = published[entry.author, default: [:]].updateValue(entry.id, forKey: entry.sequence)
       if let earlier, earlier != entry.id {
         report(.honestFork, "\(entry.author.short(6)) at \(entry.sequence)")
@@ -107,7 +103,7 @@ final class Inspector: Observer {
       }
       checkChain(entry)
     }
-    guard honest.contains(entry.author) else { return apply(entry) }
+    guard market.honest.contains(entry.author) else { return apply(entry) }
     ahead[entry.author, default: [:]][entry.sequence] = entry
     while let next = ahead[entry.author]?.removeValue(forKey: applied[entry.author, default: 0] + 1) {
       applied[entry.author] = next.sequence
@@ -127,7 +123,7 @@ final class Inspector: Observer {
   /// The market according to a selection of the published entries.
   func market(of isMeant: (SignedEntry) -> Bool) -> MarketModel {
     var market = MarketModel(genesis: network.genesis)
-    market.honest = honest
+    market.honest = self.market.honest
     for entry in publications.lazy.map({ self.network.pool[$0] }) where isMeant(entry) {
       if let operations = operations(of: entry) { _ = market.apply(entry, operations) }
     }
@@ -174,16 +170,5 @@ final class Inspector: Observer {
   private func isValid(_ check: SignatureCheck) -> Bool {
     guard let key = try? VerifyingKey(check.node) else { return false }
     return key.isValid(check.signature, over: check.message, domain: check.domain, network: network.genesis.networkID)
-  }
-}
-
-extension [UInt8] {
-  /// Whether a signature occurs in these bytes.
-  func containsSignature(_ signature: Signature) -> Bool {
-    let wanted = signature.bytes
-    guard count >= wanted.count else { return false }
-    return (0...(count - wanted.count)).contains { start in
-      self[start] == wanted[0] && self[start..<start + wanted.count].elementsEqual(wanted)
-    }
   }
 }

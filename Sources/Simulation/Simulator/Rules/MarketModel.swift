@@ -68,7 +68,7 @@ struct MarketModel {
   private mutating func apply(_ operation: Operation, of entry: SignedEntry, at index: UInt32) -> [Finding] {
     switch operation {
     case .place(let body):
-      let id = orderID(author: entry.author, sequence: entry.sequence, index: index)
+      let id = Self.orderID(index, of: entry, network: genesis.networkID)
       orders[id] = KnownOrder(owner: entry.author, body: body)
     case .amend(let id, let body): if orders[id]?.owner == entry.author { orders[id]?.body = body }
     case .cancel: break
@@ -146,12 +146,12 @@ struct MarketModel {
     return [(.oversold, "\(order.body.side) \(id.short(6)): \(most) of \(order.body.gpus) GPUs taken")]
   }
 
-  /// Id of the order placed by an operation, computed as PROTOCOL.md says.
-  private func orderID(author: NodeID, sequence: UInt64, index: UInt32) -> OrderID {
+  /// Id of the order that the operation at `index` of an entry places, computed as PROTOCOL.md says.
+  static func orderID(_ index: UInt32, of entry: SignedEntry, network: NetworkID) -> OrderID {
     var bytes = Array("p2pnode/order/v1".utf8) + [0]
-    genesis.networkID.append(to: &bytes)
-    author.append(to: &bytes)
-    withUnsafeBytes(of: sequence.bigEndian) { bytes += $0 }
+    network.append(to: &bytes)
+    entry.author.append(to: &bytes)
+    withUnsafeBytes(of: entry.sequence.bigEndian) { bytes += $0 }
     withUnsafeBytes(of: index.bigEndian) { bytes += $0 }
     return Blake2b.hash(bytes)
   }

@@ -23,7 +23,7 @@ extension SimulationRun {
         inspector.report(.bound, "\(gauge.name) of node \(node.index): \(gauge.value), allowed \(gauge.limit)")
       }
     }
-    if network.pendingEvents > 200_000 { inspector.report(.bound, "\(network.pendingEvents) events are due") }
+    if network.events.count > 200_000 { inspector.report(.bound, "\(network.events.count) events are due") }
   }
 
   /// Whether all honest nodes are up to date, all commands are answered, all holds are freed, and no two matching orders are left.
@@ -244,32 +244,30 @@ extension [SignedEntry] {
 
 extension OrderBody {
   func amended(_ amendment: Amendment) -> OrderBody {
-    var body = self
-    switch (amendment, body) {
+    switch (amendment, self) {
     case (.price(let micros), .offer(var offer)):
       offer.price = Price(micros: micros)
-      body = .offer(offer)
+      return .offer(offer)
     case (.price(let micros), .bid(var bid)):
       bid.price = Price(micros: micros)
-      body = .bid(bid)
+      return .bid(bid)
     case (.gpus(let more), .offer(var offer)):
       offer.gpus = max(1, offer.gpus + more)
       offer.minimumGPUs = min(offer.minimumGPUs, offer.gpus)
-      body = .offer(offer)
+      return .offer(offer)
     case (.gpus(let more), .bid(var bid)):
       let isOnePiece = bid.minimumGPUs == bid.gpus
       bid.gpus = max(1, bid.gpus + more)
       bid.minimumGPUs = isOnePiece ? bid.gpus : min(bid.minimumGPUs, bid.gpus)
       if bid.minimumGPUs == bid.gpus { bid.isWhole = false }
-      body = .bid(bid)
+      return .bid(bid)
     case (.expiry(let milliseconds), .offer(var offer)):
       offer.expiry = min(VirtualNetwork.epoch + milliseconds, offer.expiry)
-      body = .offer(offer)
+      return .offer(offer)
     case (.expiry(let milliseconds), .bid(var bid)):
       bid.expiry = min(VirtualNetwork.epoch + milliseconds, bid.expiry)
-      body = .bid(bid)
+      return .bid(bid)
     }
-    return body
   }
 
   /// A short description for the log.
