@@ -88,7 +88,7 @@ extension Exchange {
         return (sequence, trade.terms, slots)
       }
       var excess = live.taken.negated(isBid: isBid)
-      for accept in accepts { excess.add(accept.terms, accept.slots, isBid: isBid) }
+      for accept in accepts { excess.add(Int64(accept.terms.gpus), in: isBid ? nil : accept.slots) }
       let most = accepts.max { excess.maximum(in: isBid ? nil : $0.slots) < excess.maximum(in: isBid ? nil : $1.slots) }
       guard let most, excess.maximum(in: isBid ? nil : most.slots) > 0 else { continue }
       let sharing = accepts.filter { isBid || $0.slots.start < most.slots.end && most.slots.start < $0.slots.end }
@@ -112,20 +112,16 @@ extension Exchange {
     var state = AuthorState()
     state.counts = whole.totals.counts
     state.isOpaque = whole.items.hasUnknownContent
-    var taken: [FeedPosition: [CheckpointItems.Taking]] = [:]
-    for taking in whole.items.takings { taken[taking.position, default: []].append(taking) }
+    let taken = Dictionary(grouping: whole.items.takings, by: \.position)
     for item in whole.items.orders {
       let id = order(item, of: author).id
       guard !state.orders.live.contains(id), state.room(for: item.body, limits: genesis.limits) == .enough else {
         continue
       }
       var sum = Taken()
-      for taking in taken[item.position] ?? [] {
-        switch (item.body.side, taking.slots) {
-        case (.offer, let slots?): sum.add(Int64(taking.gpus), slots)
-        case (.bid, nil): sum.add(Int64(taking.gpus))
-        case (.offer, nil), (.bid, _?): break
-        }
+      // Only an offer's takings have slots.
+      for taking in taken[item.position] ?? [] where (taking.slots != nil) == (item.body.side == .offer) {
+        sum.add(Int64(taking.gpus), in: taking.slots)
       }
       state.orders.add(id, item.body, at: item.position, taken: sum)
     }
@@ -143,9 +139,7 @@ extension Exchange {
       state.confirm(confirmed.confirmation, of: legs, keptMilliseconds: genesis.limits.skewMilliseconds)
     }
     for (signed, decision) in whole.items.holds {
-      let isTaken = state.orders.live[signed.statement.makerOrder].map {
-        ($0.side == .offer) == (signed.statement.makerOrder == signed.statement.offer)
-      }
+      let isTaken = state.orders.live[signed.statement.makerOrder]?.isSide(of: signed.statement)
       let id = decision.statement.trade
       guard state.holds[id] == nil else { continue }
       state.hold(id, AuthorState.Hold(signed: signed, decision: decision, isTaken: isTaken ?? false))

@@ -157,9 +157,7 @@ extension OperationCodec {
     _ wire: WirePropose, _ index: Int, of entry: SignedEntry
   ) throws(OperationError) -> Signed<Terms> {
     let signed = try terms(Array(wire.terms), signature: Array(wire.takerSignature), index)
-    guard signed.statement.taker == entry.author else {
-      throw .field(index: index, name: "taker", value: signed.statement.taker.hex, allowed: "the entry's author")
-    }
+    try checkTaker(of: signed.statement, index, of: entry)
     guard signed.statement.leg == nil else {
       throw .field(index: index, name: "purchase", value: "given", allowed: "only in the legs of a purchase")
     }
@@ -179,9 +177,7 @@ extension OperationCodec {
     let legs = try legs(wire.legs, index)
     let latest = entry.time + genesis.limits.proposalMilliseconds
     for leg in legs {
-      guard leg.statement.taker == entry.author else {
-        throw .field(index: index, name: "taker", value: leg.statement.taker.hex, allowed: "the entry's author")
-      }
+      try checkTaker(of: leg.statement, index, of: entry)
       guard leg.statement.deadline <= latest, let confirmBy = leg.statement.leg?.confirmBy,
         confirmBy <= leg.statement.start,
         confirmBy <= leg.statement.deadline + genesis.limits.proposalMilliseconds

@@ -7,12 +7,9 @@ extension Exchange {
   /// What the feeds say of how a node has kept its word.
   func record(of node: NodeID) -> PublicRecord {
     var record = records[node] ?? PublicRecord()
-    record.proofs = predecessors.names(of: node).reduce(0) { $0 + proofCount(against: $1) }
+    record.proofs = predecessors.names(of: node).count(where: frozen.contains)
     return record
   }
-
-  /// How many proofs of fraud name a node.
-  func proofCount(against node: NodeID) -> Int { frozen.contains(node) ? 1 : 0 }
 
   /// Updates an author's record with what its own feed adds up to. A frozen feed does not count.
   mutating func count(_ author: NodeID, into changes: inout [Change]) {
@@ -27,6 +24,25 @@ extension Exchange {
     let complaint = AuthorState.Complaint(expiries: expiries, lapses: lapses)
     guard authors.change(author, { $0.complain(of: node, complaint) }) else { return }
     count(complaint, insteadOf: nil, of: node, by: author, into: &changes)
+  }
+
+  /// Adds all complaints of an author to the records of the nodes that they name.
+  mutating func countComplaints(by author: NodeID, into changes: inout [Change]) {
+    for (node, complaint) in complaints(by: author) {
+      count(complaint, insteadOf: nil, of: node, by: author, into: &changes)
+    }
+  }
+
+  /// Takes them out of those records.
+  mutating func discountComplaints(by author: NodeID, into changes: inout [Change]) {
+    for (node, complaint) in complaints(by: author) {
+      count(nil, insteadOf: complaint, of: node, by: author, into: &changes)
+    }
+  }
+
+  /// Ascending by node.
+  private func complaints(by author: NodeID) -> [(key: NodeID, value: AuthorState.Complaint)] {
+    authors[author]?.state.complaints.sorted { $0.key < $1.key } ?? []
   }
 
   /// Replaces what `author` said of another node in that node's record. A frozen or dormant feed does not count.

@@ -1,3 +1,4 @@
+import Gossip
 import HeapModule
 import Market
 import NodeCrypto
@@ -56,7 +57,17 @@ struct Exchange: Sendable {
     self.own = own
     book = OrderBook(
       classVRAMMiB: genesis.classVRAMMiB, own: own,
-      slotsPerHour: 3_600_000 / genesis.slotMilliseconds, seed: seed)
+      slotsPerHour: .hour / genesis.slotMilliseconds, seed: seed)
+  }
+
+  /// Applies the time and the operations of an entry.
+  mutating func apply(_ entry: SignedEntry, operations: [Operation], into changes: inout [Change]) {
+    enter(entry.author, at: entry.time, sequence: entry.sequence, into: &changes)
+    for (index, operation) in operations.enumerated() {
+      let position = OperationPosition(
+        author: entry.author, time: entry.time, sequence: entry.sequence, index: UInt32(index))
+      apply(operation, at: position, into: &changes)
+    }
   }
 
   /// Applies one operation; appends what it changed to `changes`.
@@ -96,9 +107,6 @@ struct Exchange: Sendable {
     }
   }
 
-  /// The next trade that the owner of an order may propose.
-  mutating func match(_ taker: OrderID, context: MatchContext) -> Match? { book.match(taker, context: context) }
-
   /// Moves the book's time forward. Returns the orders that have expired and left the book.
   mutating func advance(to time: Timestamp) -> [OrderID] {
     var orders: [Order] = []
@@ -117,7 +125,4 @@ struct Exchange: Sendable {
       _ = insert(order)
     }
   }
-
-  /// The digest of the book.
-  mutating func digest() -> Digest { book.digest() }
 }

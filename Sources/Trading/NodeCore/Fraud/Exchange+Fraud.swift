@@ -13,11 +13,7 @@ extension Exchange {
     // From now on settled trades may be disputed too, so everything has to be looked up again.
     log?.lose()
     recordBids.subtract(book.removeAll(ownedBy: author))
-    if let state = authors[author]?.state {
-      for (node, complaint) in state.complaints.sorted(by: { $0.key < $1.key }) {
-        count(nil, insteadOf: complaint, of: node, by: author, into: &changes)
-      }
-    }
+    discountComplaints(by: author, into: &changes)
     frozen.insert(author)
     count(author, into: &changes)
   }
@@ -50,8 +46,7 @@ extension Exchange {
       let slots = live.side == .offer ? lease : nil
       let fits = taken.maximum(in: slots) + Int64(other.terms.gpus) <= Int64(live.gpus)
       if other.id == trade.id { return fits }
-      guard fits else { continue }
-      if let slots { taken.add(Int64(other.terms.gpus), slots) } else { taken.add(Int64(other.terms.gpus)) }
+      if fits { taken.add(Int64(other.terms.gpus), in: slots) }
     }
     return false
   }

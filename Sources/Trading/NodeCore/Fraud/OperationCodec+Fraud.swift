@@ -73,12 +73,7 @@ extension OperationCodec {
     for entry in proof.entries {
       changes = []
       guard let operations = try? operations(of: entry) else { return false }
-      exchange.enter(entry.author, at: entry.time, sequence: entry.sequence, into: &changes)
-      for (index, operation) in operations.enumerated() {
-        let position = OperationPosition(
-          author: entry.author, time: entry.time, sequence: entry.sequence, index: UInt32(index))
-        exchange.apply(operation, at: position, into: &changes)
-      }
+      exchange.apply(entry, operations: operations, into: &changes)
     }
     return changes.contains { if case .overfilled = $0 { true } else { false } }
   }
@@ -97,8 +92,9 @@ extension OperationCodec {
         guard terms.leg == nil, let live = stated[order], live.isSide(of: terms), !live.hasUnknownTerms,
           let slots = genesis.slots(of: terms), trades.insert(decision.statement.trade).inserted
         else { continue }
-        excess[order, default: live.taken.negated(isBid: live.side == .bid)].add(terms, slots, isBid: live.side == .bid)
-        leases.append((order, live.side == .bid ? nil : slots))
+        let lease = live.side == .bid ? nil : slots
+        excess[order, default: live.taken.negated(isBid: live.side == .bid)].add(Int64(terms.gpus), in: lease)
+        leases.append((order, lease))
       }
     }
     return leases.contains { excess[$0.order]?.maximum(in: $0.slots) ?? 0 > 0 }
@@ -131,14 +127,7 @@ extension Taken {
   /// The opposite: puts back what this takes.
   func negated(isBid: Bool) -> Taken {
     var out = Taken()
-    forEachRun(isBid: isBid) { gpus, slots in
-      if let slots { out.add(0 &- gpus, slots) } else { out.add(0 &- gpus) }
-    }
+    forEachRun(isBid: isBid) { gpus, slots in out.add(0 &- gpus, in: slots) }
     return out
-  }
-
-  /// Adds what a trade with these terms takes.
-  mutating func add(_ terms: Terms, _ slots: SlotRange, isBid: Bool) {
-    if isBid { add(Int64(terms.gpus)) } else { add(Int64(terms.gpus), slots) }
   }
 }

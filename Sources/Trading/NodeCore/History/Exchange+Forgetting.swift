@@ -31,30 +31,20 @@ extension Exchange {
 
   /// Takes an author's complaints out of the records. Newcomers do not get its feed, and must arrive at the same records.
   mutating func markDormant(_ author: NodeID, into changes: inout [Change]) {
-    for (node, complaint) in complaints(by: author) {
-      count(nil, insteadOf: complaint, of: node, by: author, into: &changes)
-    }
+    discountComplaints(by: author, into: &changes)
     dormant.insert(author)
   }
 
   /// Counts them again, because the feed has grown.
   mutating func revive(_ author: NodeID, into changes: inout [Change]) {
     guard dormant.remove(author) != nil else { return }
-    for (node, complaint) in complaints(by: author) {
-      count(complaint, insteadOf: nil, of: node, by: author, into: &changes)
-    }
+    countComplaints(by: author, into: &changes)
   }
 
   /// Forgets the parts of a record that are not from its node's feed.
   mutating func forgetRecord(of node: NodeID, into changes: inout [Change]) {
     frozen.remove(node)
     count(brokenLeases: 0, of: node, into: &changes)
-  }
-
-  /// Ascending by node.
-  private func complaints(by author: NodeID) -> [(node: NodeID, complaint: AuthorState.Complaint)] {
-    guard let complaints = authors[author]?.state.complaints else { return [] }
-    return complaints.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
   }
 
   private mutating func removeState(of author: NodeID, into changes: inout [Change]) {

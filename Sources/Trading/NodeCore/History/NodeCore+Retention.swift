@@ -36,7 +36,7 @@ extension NodeCore {
       reviewTrade(trade, now: now, into: &effects)
     }
     let tapeStart = now - Retention.tapeMilliseconds
-    if tapeStart - exchange.tradeTable.tape.start > Retention.hour / 2 {
+    if tapeStart - exchange.tradeTable.tape.start > TimeSpan.hour / 2 {
       trader.forgetPrices(before: tapeStart)
     }
   }

@@ -13,19 +13,19 @@ import Settlement
 /// | archived | neither | on disk, from its last checkpoint on |
 public struct Retention: Sendable {
   /// A feed with nothing open leaves the live market this long after its last entry.
-  public static let silenceMilliseconds: TimeSpan = 25 * hour
+  public static let silenceMilliseconds: TimeSpan = 25 * .hour
   /// The same for a feed that complains about others, so that newcomers hear of that.
-  public static let complaintMilliseconds: TimeSpan = 30 * day
+  public static let complaintMilliseconds: TimeSpan = 30 * .day
   /// How long other people's trades stay in memory after they have ended.
-  public static let endedTradeMilliseconds: TimeSpan = hour
+  public static let endedTradeMilliseconds: TimeSpan = .hour
   /// After this time such a trade counts as ended even if its lease has not. Its hours stay taken in the book.
-  static let longestTradeMilliseconds: TimeSpan = day
+  static let longestTradeMilliseconds: TimeSpan = .day
   /// The prices in memory: enough for the spot index at every moment of the last day.
-  public static let tapeMilliseconds: TimeSpan = 2 * day + hour
+  public static let tapeMilliseconds: TimeSpan = 2 * .day + .hour
   /// The prices that a node asks its peers for: enough for the present spot index.
-  static let recentPriceMilliseconds: TimeSpan = day + hour
+  static let recentPriceMilliseconds: TimeSpan = .day + .hour
   /// How long other people's receipts stay on disk.
-  public static let receiptMilliseconds: TimeSpan = 7 * day
+  public static let receiptMilliseconds: TimeSpan = 7 * .day
 
   /// The least time for which a feed stays after it has arrived.
   static let shortestStayMilliseconds: TimeSpan = 10_000
@@ -38,9 +38,6 @@ public struct Retention: Sendable {
   static let pauseMilliseconds: TimeSpan = 50
   /// The pause while the store is busy. Own entries would otherwise wait behind the whole backlog.
   static let busyPauseMilliseconds: TimeSpan = 200
-
-  static let hour: TimeSpan = 3_600_000
-  private static let day = 24 * hour
 
   /// What becomes of a feed that has left the live market.
   enum Verdict {
@@ -110,7 +107,7 @@ public struct Retention: Sendable {
     }
     let isNeeded = needs(feed, of: author, own: exchange.own)
     guard isNeeded || gossip.peer(author) != nil else { return .archived(since: end) }
-    schedule(author, at: isNeeded ? tomorrow : now + Self.hour)
+    schedule(author, at: isNeeded ? tomorrow : now + .hour)
     return .dormant(since: end)
   }
 

@@ -67,8 +67,8 @@ struct OrderSearch {
     guard !lastResorts.isEmpty else { return context }
     var preferred = context
     preferred.staleOwners.formUnion(lastResorts)
-    if let alternative = exchange.match(id, context: preferred) {
-      let best = exchange.match(id, context: context)
+    if let alternative = exchange.book.match(id, context: preferred) {
+      let best = exchange.book.match(id, context: context)
       return deservesAnotherTry(best, before: alternative, in: exchange.book) ? context : preferred
     }
     return exchange.book.purchase(id, context: preferred).isEmpty ? context : preferred
@@ -94,11 +94,11 @@ struct OrderSearch {
   /// The next single trade of one of our orders.
   func nextMatch(for id: OrderID, joining joined: OrderID?, at time: Timestamp, in exchange: inout Exchange) -> Match? {
     let context = preferredContext(for: id, joining: joined, at: time, in: &exchange)
-    guard let placement = matching.placements[id] else { return exchange.match(id, context: context) }
+    guard let placement = matching.placements[id] else { return exchange.book.match(id, context: context) }
     // A group is bought in one purchase or not at all.
     guard placement.leases == 1 else { return nil }
     let narrowed = narrow(context, to: placement.preferredOffers, in: exchange.book)
-    return narrowed.flatMap { exchange.match(id, context: $0) } ?? exchange.match(id, context: context)
+    return narrowed.flatMap { exchange.book.match(id, context: $0) } ?? exchange.book.match(id, context: context)
   }
 
   /// The matches that fill a split bid together.

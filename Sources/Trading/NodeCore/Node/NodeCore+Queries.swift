@@ -235,10 +235,10 @@ extension NodeCore {
   public var ownOffers: OwnOffers { trader.ownOffers }
 
   /// What is to be done about suspended offers.
-  public var resumption: OfferResumption { OfferResumption(ownOffers) }
+  public var resumption: OfferResumption { OfferResumption(offers: ownOffers) }
 
   /// What is to be done about hours that are sold for others.
-  public var resales: OfferResales { OfferResales(ownOffers) }
+  public var resales: OfferResales { OfferResales(offers: ownOffers) }
 
   /// The sales that have waited too long for their buyers, ascending. There are none unless the node is running.
   public func lapsedReservations(now: Timestamp) -> [TradeID] {
@@ -246,5 +246,5 @@ extension NodeCore {
   }
 
   /// A provider's offers in both tiers.
-  public func tiers(of provider: NodeID) -> ProviderTiers { ProviderTiers(of: provider, in: exchange) }
+  public func tiers(of provider: NodeID) -> ProviderTiers { ProviderTiers(provider: provider, exchange: exchange) }
 }

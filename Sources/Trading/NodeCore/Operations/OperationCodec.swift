@@ -106,7 +106,7 @@ public struct OperationCodec: Sendable {
     case .propose(let propose): return try read(propose, index: index, of: entry)
     case .accept(let accept): return try read(accept, index: index, of: entry)
     case .reject(let reject): return try read(reject, index: index)
-    case .receipt(let receipt): return try read(receipt, index: index)
+    case .receipt(let receipt): return .receipt(try acceptance(receipt, index))
     case .release(let release):
       return .release(try identifier(release.trade, "trade", index), isClosure: release.closure)
     case .checkpoint(let part): return try read(part, index: index, of: entry)
@@ -129,6 +129,13 @@ public struct OperationCodec: Sendable {
   ) throws(OperationError) -> Identifier<Tag> {
     guard let value = Identifier<Tag>(bytes: bytes) else {
       throw .field(index: index, name: name, value: "\(bytes.count) bytes", allowed: "32 bytes")
+    }
+    return value
+  }
+
+  func signature(_ bytes: some Collection<UInt8>, _ name: String, _ index: Int) throws(OperationError) -> Signature {
+    guard let value = Signature(bytes: Array(bytes)) else {
+      throw .field(index: index, name: name, value: "\(bytes.count) bytes", allowed: "64 bytes")
     }
     return value
   }

@@ -67,6 +67,12 @@ extension Exchange {
     }
   }
 
+  /// The latest terms of one of our offers; nil for any other order.
+  func ownOffer(_ id: OrderID) -> Offer? {
+    guard case .offer(let offer) = ownOrders[id]?.order.body else { return nil }
+    return offer
+  }
+
   /// Whether an order in the book has not expired by `time`.
   func isOpen(_ id: OrderID, at time: Timestamp) -> Bool {
     book.order(id).map { $0.body.expiry > time } ?? false

@@ -138,7 +138,7 @@ struct LiveOrders: Sendable {
   mutating func take(_ id: OrderID, gpus: Int64, slots: SlotRange) {
     guard let slot = find(id) else { return }
     var sum = taken[id] ?? Taken()
-    if records[Int(slot)].side == .offer { sum.add(gpus, slots) } else { sum.add(gpus) }
+    sum.add(gpus, in: records[Int(slot)].side == .offer ? slots : nil)
     taken[id] = sum.isNothing ? nil : sum
   }
 

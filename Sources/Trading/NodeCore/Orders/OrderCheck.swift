@@ -3,16 +3,10 @@ import NodeCrypto
 
 /// Holds a command to the market's rules, the owner's policy and the machines.
 struct OrderCheck {
-  private let offers: OwnOffers
-  private let pieces: PieceRules
+  let offers: OwnOffers
+  let pieces: PieceRules
   /// Where the command would stand in our feed.
-  private let position: OperationPosition
-
-  init(_ offers: OwnOffers, _ pieces: PieceRules, at position: OperationPosition) {
-    self.offers = offers
-    self.pieces = pieces
-    self.position = position
-  }
+  let position: OperationPosition
 
   private var exchange: Exchange { offers.exchange }
   private var genesis: Genesis { offers.genesis }

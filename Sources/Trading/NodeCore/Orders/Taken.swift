@@ -14,6 +14,11 @@ struct Taken: Equatable, Sendable {
   /// Takes GPUs of an offer in some slots, or puts them back where negative.
   mutating func add(_ gpus: Int64, _ slots: SlotRange) { calendar.add(gpus, slots) }
 
+  /// The same for an offer in these slots, or with nil for a bid.
+  mutating func add(_ gpus: Int64, in slots: SlotRange?) {
+    if let slots { add(gpus, slots) } else { add(gpus) }
+  }
+
   /// Calls `body` with each run of slots and the GPUs that are taken in it, ascending; of a bid once, without slots.
   func forEachRun(isBid: Bool, _ body: (_ gpus: Int64, _ slots: SlotRange?) -> Void) {
     if !isBid {

@@ -84,9 +84,7 @@ extension OperationCodec {
     }
     var acceptances: [Signed<Acceptance>] = []
     for (leg, receipt) in zip(legs, wire.legs) {
-      let signed = try acceptance(
-        Array(receipt.acceptance), signature: Array(receipt.makerSignature),
-        maker: try identifier(receipt.maker, "maker", index), index)
+      let signed = try acceptance(receipt, index)
       guard leg.acceptance == Blake2b.hash(signed.bytes) else {
         throw .field(
           index: index, name: "acceptance", value: "of trade \(signed.statement.trade)",
@@ -100,9 +98,7 @@ extension OperationCodec {
   private func confirmation(
     _ bytes: some Collection<UInt8>, _ signature: some Collection<UInt8>, by taker: NodeID, _ index: Int
   ) throws(OperationError) -> Signed<Confirmation> {
-    guard let signature = Signature(bytes: Array(signature)) else {
-      throw .field(index: index, name: "taker_signature", value: "\(signature.count) bytes", allowed: "64 bytes")
-    }
+    let signature = try self.signature(signature, "taker_signature", index)
     let decoded: Confirmation
     do {
       decoded = try Confirmation(decoding: Array(bytes), network: genesis.networkID)

@@ -39,9 +39,7 @@ extension Exchange {
   private mutating func thaw(_ author: NodeID, into changes: inout [Change]) {
     guard frozen.remove(author) != nil else { return }
     count(author, into: &changes)
-    for (node, complaint) in (authors[author]?.state.complaints ?? [:]).sorted(by: { $0.key < $1.key }) {
-      count(complaint, insteadOf: nil, of: node, by: author, into: &changes)
-    }
+    countComplaints(by: author, into: &changes)
   }
 
   /// Adds up the records of a key and of its successors from the records of single keys.

@@ -19,9 +19,7 @@ extension OperationCodec {
     guard successor != entry.author else {
       throw .field(index: index, name: "successor", value: successor.hex, allowed: "another key than the author's")
     }
-    guard let signature = Signature(bytes: Array(wire.signature)) else {
-      throw .field(index: index, name: "signature", value: "\(wire.signature.count) bytes", allowed: "64 bytes")
-    }
+    let signature = try signature(wire.signature, "signature", index)
     let handover = Handover(author: entry.author, sequence: entry.sequence, previous: entry.previous)
     return .rotate(Signed(handover, signer: successor, bytes: handover.encoded(), signature: signature))
   }

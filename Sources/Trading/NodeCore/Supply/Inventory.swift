@@ -76,7 +76,7 @@ struct Inventory: Sendable {
   /// Ends the review that a change of a machine has begun, once every offer can be delivered. Returns whether it did.
   private mutating func finishReview(in exchange: Exchange, yielding: Set<OrderID>, now: Timestamp) -> Bool {
     guard machine.needsReview else { return false }
-    let found = OwnOffers(self, in: exchange).overpromised(now: now, yielding: yielding)
+    let found = OwnOffers(inventory: self, exchange: exchange).overpromised(now: now, yielding: yielding)
     // An offer that is fully reserved opens again if its proposals fail.
     let mayReopen = exchange.book.ownOffers().contains { !$0.isOpen && exchange.canStillSell($0.id, now: now) }
     guard found.isEmpty, !mayReopen else { return false }
@@ -110,7 +110,7 @@ struct Inventory: Sendable {
       if let former { machine.move(trade, to: former, tie: .extending) }
       return
     }
-    var plan = MovePlan(OwnOffers(self, in: exchange), now: now)
+    var plan = MovePlan(OwnOffers(inventory: self, exchange: exchange), now: now)
     if let former, holder == trade, let moves = plan.moves(bringing: booking.sold, of: trade, to: former) {
       for move in moves { machine.move(move.trade, to: move.machine, tie: .none) }
       machine.move(trade, to: former, tie: .extending)
@@ -139,7 +139,7 @@ struct Inventory: Sendable {
   /// ``OwnOrderState/suspended``.
   private mutating func setSuspendedOffers(_ offers: [SuspendedOffer], in exchange: inout Exchange, now: Timestamp) {
     suspendedOffers = offers
-    let waiting = OfferResumption(OwnOffers(self, in: exchange)).waitingOffers(now: now)
+    let waiting = OfferResumption(offers: OwnOffers(inventory: self, exchange: exchange)).waitingOffers(now: now)
     let shown = Set(waiting.compactMap(\.withdrawn.last))
     for id in shown.symmetricDifference(suspendedOrders).sorted() { exchange.log?.note(order: id) }
     suspendedOrders = shown

@@ -93,9 +93,7 @@ struct MovePlan {
   }
 
   private func remainingHours(of trade: TradeID) -> [OfferBlock] {
-    offers.machine.heldHours(of: trade).compactMap { block in
-      block.slots.remainder(from: present).map { OfferBlock(gpus: block.gpus, slots: $0) }
-    }
+    offers.machine.heldHours(of: trade).compactMap { $0.remainder(from: present) }
   }
 
   /// The fewest GPUs that would be left with some more hours; nil if the machine is in maintenance during them.

@@ -16,6 +16,11 @@ public struct OfferBlock: Equatable, Sendable {
   /// GPUs times slots.
   var size: Int64 { gpus * slots.count }
 
+  /// The part from `first` on; nil without any.
+  func remainder(from first: Slot) -> OfferBlock? {
+    slots.remainder(from: first).map { OfferBlock(gpus: gpus, slots: $0) }
+  }
+
   /// Covers what all calendars have in `slots` with blocks that are as long as possible, because a lease cannot span
   /// two offers. What is smaller than the minimums is left out.
   ///
@@ -38,15 +43,9 @@ public struct OfferBlock: Equatable, Sendable {
 
   /// The minimum of the calendars in whole lots, as adjacent blocks.
   static func minimum(of calendars: [StepCalendar], in slots: SlotRange, lotGPUs: Int64) -> [OfferBlock] {
-    var edges: Set = [slots.start, slots.end]
-    for calendar in calendars {
-      calendar.forEachRun { _, run in
-        if let inside = run.common(with: slots) { edges.formUnion([inside.start, inside.end]) }
-      }
-    }
-    let sorted = edges.sorted()
-    return zip(sorted, sorted.dropFirst()).map { start, end in
-      let step = SlotRange(start: start, end: end)
+    var runs: [SlotRange] = []
+    for calendar in calendars { calendar.forEachRun { runs.append($1) } }
+    return slots.cut(by: runs).map { step in
       let gpus = calendars.map { $0.mostUsed(in: step) }.min() ?? 0
       return OfferBlock(gpus: gpus - gpus % lotGPUs, slots: step)
     }
@@ -56,6 +55,14 @@ public struct OfferBlock: Equatable, Sendable {
   static func block(under steps: ArraySlice<OfferBlock>) -> OfferBlock {
     let slots = SlotRange(start: steps[steps.startIndex].slots.start, end: steps[steps.endIndex - 1].slots.end)
     return OfferBlock(gpus: steps.map(\.gpus).min() ?? 0, slots: slots)
+  }
+}
+
+extension SlotRange {
+  /// These slots, cut wherever one of `ranges` begins or ends.
+  package func cut(by ranges: [SlotRange]) -> [SlotRange] {
+    let edges = Set(([self] + ranges).compactMap(common).flatMap { [$0.start, $0.end] }).sorted()
+    return zip(edges, edges.dropFirst()).map(SlotRange.init)
   }
 }
 

@@ -5,9 +5,7 @@ import Settlement
 
 /// Offers the hours that renters resell, and those of foreclosed pledges.
 public struct OfferResales {
-  private let offers: OwnOffers
-
-  init(_ offers: OwnOffers) { self.offers = offers }
+  let offers: OwnOffers
 
   private var exchange: Exchange { offers.exchange }
   private var genesis: Genesis { offers.genesis }
@@ -118,10 +116,7 @@ public struct OfferResales {
 
   /// What the offer that sold the lease said about the machine.
   private func attributes(for listing: ResaleListing) -> Attributes {
-    guard case .offer(let original)? = exchange.ownOrders[listing.terms.offer]?.order.body else {
-      return offerPolicy.attributes
-    }
-    return original.attributes
+    exchange.ownOffer(listing.terms.offer)?.attributes ?? offerPolicy.attributes
   }
 }
 
@@ -138,9 +133,7 @@ struct ResaleBookings: Equatable, Sendable {
 
   /// The hours of a lease that claims hold from a slot on.
   func committed(of lease: TradeID, from first: Slot) -> [OfferBlock] {
-    (committed[lease] ?? []).compactMap { block in
-      block.slots.remainder(from: first).map { OfferBlock(gpus: block.gpus, slots: $0) }
-    }
+    (committed[lease] ?? []).compactMap { $0.remainder(from: first) }
   }
 }
 

@@ -8,9 +8,7 @@ import OrderBook
 /// and a second offer could not sell them together with the hours around them. So the offer is suspended, and its
 /// replacement has both.
 public struct OfferResumption {
-  private let offers: OwnOffers
-
-  init(_ offers: OwnOffers) { self.offers = offers }
+  let offers: OwnOffers
 
   private var exchange: Exchange { offers.exchange }
   private var genesis: Genesis { offers.genesis }
@@ -45,7 +43,7 @@ public struct OfferResumption {
 
   /// What the leases of one of our offers have released of its present window.
   private func releasedHours(of id: OrderID) -> [OfferBlock] {
-    guard case .offer(let offer)? = exchange.ownOrders[id]?.order.body else { return [] }
+    guard let offer = exchange.ownOffer(id) else { return [] }
     let trades = exchange.tradeTable.trades(of: id).filter { !machine.relisted.contains($0) }
     return trades.flatMap(machine.released).filter { $0.gpuClass == offer.gpuClass }.compactMap { part in
       part.slots.common(with: offer.window).map { OfferBlock(gpus: part.gpus, slots: $0) }
@@ -192,7 +190,7 @@ public struct OfferResumption {
 
   /// What one of our offers has left, or had left when it was cancelled.
   private func unsoldGPUs(of id: OrderID) -> StepCalendar {
-    guard let offer = ownOffer(id) else { return StepCalendar() }
+    guard let offer = exchange.ownOffer(id) else { return StepCalendar() }
     let sales = exchange.committedSales(of: id).compactMap { genesis.sold(by: $0.terms)?.block }
     return StepCalendar(offer.outline, less: sales + exchange.ownCutouts[id])
   }
@@ -203,8 +201,8 @@ public struct OfferResumption {
 
   /// The terms of the next replacement. The owner can only amend an open offer, so the latest has the present price.
   private func terms(of offer: SuspendedOffer) -> Offer? {
-    guard var terms = ownOffer(offer.original) else { return nil }
-    if let latest = offer.replacements.last.flatMap({ ownOffer($0.id) }), latest.gpuClass == terms.gpuClass {
+    guard var terms = exchange.ownOffer(offer.original) else { return nil }
+    if let latest = offer.replacements.last.flatMap({ exchange.ownOffer($0.id) }), latest.gpuClass == terms.gpuClass {
       terms.price = latest.price
       terms.attributes = latest.attributes
     }
@@ -244,11 +242,6 @@ public struct OfferResumption {
     offer.isPostOnly = false
     offer.minimumSlots = min(terms.minimumSlots, block.slots.count)
     offer.expiry = min(terms.expiry, genesis.start(of: block.slots.end))
-    return offer
-  }
-
-  private func ownOffer(_ id: OrderID) -> Offer? {
-    guard case .offer(let offer) = exchange.ownOrders[id]?.order.body else { return nil }
     return offer
   }
 }

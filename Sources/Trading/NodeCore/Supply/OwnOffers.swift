@@ -7,13 +7,8 @@ import Settlement
 ///
 /// It is a view of one moment. Keeping it while the node changes copies the market.
 public struct OwnOffers {
-  let exchange: Exchange
   let inventory: Inventory
-
-  init(_ inventory: Inventory, in exchange: Exchange) {
-    self.exchange = exchange
-    self.inventory = inventory
-  }
+  let exchange: Exchange
 
   var genesis: Genesis { exchange.genesis }
   var machine: MachineCapacity { inventory.machine }
@@ -79,7 +74,7 @@ public struct OwnOffers {
 
   /// Whether its machine allows one of our orders to trade now. A bid always may.
   func machineAllowsTrading(_ id: OrderID, at time: Timestamp) -> Bool {
-    guard case .offer(let offer)? = exchange.ownOrders[id]?.order.body else { return true }
+    guard let offer = exchange.ownOffer(id) else { return true }
     let name = machine.machine(selling: id)
     guard machine.stock(of: name).availability.state == .selling else { return false }
     if isResale(id) { return hasNotice(forReselling: offer, id: id, at: time) }

@@ -5,26 +5,20 @@ import Settlement
 
 /// What a provider's offers in one tier tell a renter about hours in the other.
 public struct ProviderTiers {
-  private let provider: NodeID
-  private let exchange: Exchange
-
-  init(of provider: NodeID, in exchange: Exchange) {
-    self.provider = provider
-    self.exchange = exchange
-  }
+  let provider: NodeID
+  let exchange: Exchange
 
   private var genesis: Genesis { exchange.genesis }
 
   /// The lowest price at which the provider sells firm hours in a match's first slot; nil if it sells none.
   public func firmPrice(besides match: Match) -> Price? {
-    let firm = offers(in: match.gpuClass).filter { $0.offer.tier == .firm }
-    return firm.filter { $0.offer.window.contains(match.firstSlot) }.map(\.offer.price).min()
+    offers(.firm, in: match.gpuClass).filter { $0.offer.window.contains(match.firstSlot) }.map(\.offer.price).min()
   }
 
   /// For how many milliseconds after its start a firm lease may have to wait until an interruptible one has left, if it is
   /// bought now.
   public func wait(for match: Match, now: Timestamp) -> TimeSpan {
-    let interruptible = offers(in: match.gpuClass).filter { $0.offer.tier == .interruptible }
+    let interruptible = offers(.interruptible, in: match.gpuClass)
     // What interruptible offers still have, no lease has. But a cluster's offers do not say which machine they sell.
     let unused = interruptible.filter { $0.offer.window.contains(match.firstSlot) }.map {
       $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0
@@ -32,9 +26,7 @@ public struct ProviderTiers {
     guard unused.min() ?? 0 < match.gpus else { return 0 }
 
     // Early ends split the hours among several offers. Firm ones still count what interruptible leases use.
-    let firm = offers(in: match.gpuClass).filter {
-      $0.offer.tier == .firm && $0.offer.window.contains(match.firstSlot)
-    }
+    let firm = offers(.firm, in: match.gpuClass).filter { $0.offer.window.contains(match.firstSlot) }
     let firmFree = firm.map { $0.state.calendar?.minimumFree(in: match.firstSlot) ?? 0 }
     let inUse = firmFree.reduce(0, +) - unused.reduce(0, +)
     let matchedFree = exchange.book.state(of: match.offer)?.calendar?.minimumFree(in: match.firstSlot) ?? 0
@@ -52,10 +44,12 @@ public struct ProviderTiers {
   }
 
   /// O(the provider's orders).
-  private func offers(in gpuClass: GPUClassIndex) -> [(offer: Offer, state: OrderState)] {
+  private func offers(_ tier: Tier, in gpuClass: GPUClassIndex) -> [(offer: Offer, state: OrderState)] {
     guard let live = exchange.authors[provider]?.state.orders.live else { return [] }
     return live.ids.compactMap(exchange.book.state).compactMap { state in
-      guard case .offer(let offer) = state.order.body, offer.gpuClass == gpuClass else { return nil }
+      guard case .offer(let offer) = state.order.body, offer.gpuClass == gpuClass, offer.tier == tier else {
+        return nil
+      }
       return (offer, state)
     }
   }

@@ -56,7 +56,7 @@ struct Trader: Sendable {
 
   var own: NodeID { exchange.own }
   var genesis: Genesis { exchange.genesis }
-  var ownOffers: OwnOffers { OwnOffers(inventory, in: exchange) }
+  var ownOffers: OwnOffers { OwnOffers(inventory: inventory, exchange: exchange) }
 
   /// The next moment at which something is overdue.
   var nextDue: Timestamp {
@@ -286,12 +286,7 @@ struct Trader: Sendable {
 /// Changing what the feeds add up to. The caller passes the changes to ``consider(_:feeds:)``, unless it is restoring.
 extension Trader {
   mutating func apply(_ entry: SignedEntry, operations: [Operation], into changes: inout [Change]) {
-    exchange.enter(entry.author, at: entry.time, sequence: entry.sequence, into: &changes)
-    for (index, operation) in operations.enumerated() {
-      let position = OperationPosition(
-        author: entry.author, time: entry.time, sequence: entry.sequence, index: UInt32(index))
-      exchange.apply(operation, at: position, into: &changes)
-    }
+    exchange.apply(entry, operations: operations, into: &changes)
     advance(to: entry.time)
   }
 
@@ -374,7 +369,7 @@ extension Trader {
 
   mutating func advanceDigest(by orders: Int) -> Bool { exchange.book.advanceDigest(by: orders) }
 
-  mutating func digest() -> Digest { exchange.digest() }
+  mutating func digest() -> Digest { exchange.book.digest() }
 
   mutating func explain(_ id: OrderID, feeds: Feeds, peers: PeerTable, now: Timestamp) -> MatchExplanation? {
     roster.expireStaleOwners()
@@ -479,7 +474,9 @@ extension Trader {
     if let storeTrouble = node.storeTrouble { return .storeFailing(storeTrouble) }
     if isPaused, case .place(let body, _, _) = command, body.timeInForce.isImmediate { return .paused }
     let order: Order?
-    do { order = try OrderCheck(ownOffers, pieces, at: nextPosition(at: time, node)).check(command) } catch {
+    do {
+      order = try OrderCheck(offers: ownOffers, pieces: pieces, position: nextPosition(at: time, node)).check(command)
+    } catch {
       return error
     }
     guard let order, order.body.isPostOnly else { return nil }
@@ -671,13 +668,13 @@ extension Trader {
     guard !matching.due.isEmpty || !matching.reopened.isEmpty else { return }
     roster.refreshStaleOwners(in: node.feeds, now: now)
     let due = matching.due.sorted()
-    var queue = MatchQueue(due.map { MatchQueue.Turn(order: $0, priority: priority(of: $0)) })
+    var queue = Heap(due.map { MatchTurn(order: $0, priority: priority(of: $0)) })
     for counter in matching.reopened.sorted() {
       let waiting = exchange.book.counterOrders(crossing: counter, ownedBy: own)
-      advance(MatchQueue.WaitingLine(counter: counter, orders: waiting[...]), in: &queue)
+      advance(MatchTurn.WaitingLine(counter: counter, orders: waiting[...]), in: &queue)
     }
     var visited = Set<OrderID>(minimumCapacity: due.count)
-    while builder.hasRoom, let turn = queue.popFirst() {
+    while builder.hasRoom, let turn = queue.popMin() {
       let joined = turn.line.flatMap { canJoinProposals(turn.order, to: $0.counter) ? $0.counter : nil }
       if visited.insert(turn.order).inserted || joined != nil {
         // It stays due if the entry fills up before it is done.
@@ -689,7 +686,7 @@ extension Trader {
   }
 
   /// Gives the next order of a line its turn. The line ends at an order that has to wait for the counter-order's answers.
-  private mutating func advance(_ line: MatchQueue.WaitingLine, in queue: inout MatchQueue) {
+  private mutating func advance(_ line: MatchTurn.WaitingLine, in queue: inout Heap<MatchTurn>) {
     var line = line
     let isFree = !taker.sent.windows.orders.contains(line.counter)
     guard let next = line.orders.popFirst(), isFree || canJoinProposals(next, to: line.counter) else {
@@ -697,7 +694,7 @@ extension Trader {
       taker.endLine(for: line.counter)
       return
     }
-    queue.insert(MatchQueue.Turn(order: next, priority: priority(of: next), line: line))
+    queue.insert(MatchTurn(order: next, priority: priority(of: next), line: line))
   }
 
   /// Whether a counter-order has open proposals, and one of our orders may add one. Only a bid in one piece may.

@@ -17,11 +17,15 @@ extension OperationCodec {
     return .propose(signed)
   }
 
-  /// Checks that the entry's author is the taker of proposed terms, and that their times are allowed.
-  func checkTimes(of terms: Terms, _ index: Int, of entry: SignedEntry) throws(OperationError) {
+  func checkTaker(of terms: Terms, _ index: Int, of entry: SignedEntry) throws(OperationError) {
     guard terms.taker == entry.author else {
       throw .field(index: index, name: "taker", value: terms.taker.hex, allowed: "the entry's author")
     }
+  }
+
+  /// Checks that the entry's author is the taker of proposed terms, and that their times are allowed.
+  func checkTimes(of terms: Terms, _ index: Int, of entry: SignedEntry) throws(OperationError) {
+    try checkTaker(of: terms, index, of: entry)
     let latest = entry.time + genesis.limits.proposalMilliseconds
     guard terms.deadline >= entry.time, terms.deadline <= latest else {
       throw .field(
@@ -59,9 +63,7 @@ extension OperationCodec {
   }
 
   func terms(_ bytes: [UInt8], signature: [UInt8], _ index: Int) throws(OperationError) -> Signed<Terms> {
-    guard let signature = Signature(bytes: signature) else {
-      throw .field(index: index, name: "taker_signature", value: "\(signature.count) bytes", allowed: "64 bytes")
-    }
+    let signature = try self.signature(signature, "taker_signature", index)
     let terms: Terms
     do {
       terms = try Terms(decoding: bytes, keepsExtensions: true)
@@ -92,9 +94,7 @@ extension OperationCodec {
   func acceptance(
     _ bytes: [UInt8], signature: [UInt8], maker: NodeID, _ index: Int
   ) throws(OperationError) -> Signed<Acceptance> {
-    guard let signature = Signature(bytes: signature) else {
-      throw .field(index: index, name: "maker_signature", value: "\(signature.count) bytes", allowed: "64 bytes")
-    }
+    let signature = try self.signature(signature, "maker_signature", index)
     let acceptance: Acceptance
     do { acceptance = try Acceptance(decoding: bytes) } catch { throw .trade(index: index, error) }
     return Signed(acceptance, signer: maker, bytes: bytes, signature: signature)
@@ -110,10 +110,9 @@ extension OperationCodec {
     return .reject(try identifier(reject.trade, "trade", index), reason, gpusLeft: left)
   }
 
-  func read(_ receipt: WireReceipt, index: Int) throws(OperationError) -> Operation {
+  func acceptance(_ receipt: WireReceipt, _ index: Int) throws(OperationError) -> Signed<Acceptance> {
     let maker: NodeID = try identifier(receipt.maker, "maker", index)
-    return .receipt(
-      try acceptance(Array(receipt.acceptance), signature: Array(receipt.makerSignature), maker: maker, index))
+    return try acceptance(Array(receipt.acceptance), signature: Array(receipt.makerSignature), maker: maker, index)
   }
 
   // MARK: Writing

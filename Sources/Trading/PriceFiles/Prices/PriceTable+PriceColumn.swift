@@ -54,7 +54,7 @@ extension PriceTable {
   }
 
   private func holdsNumbers(_ column: Int) -> Bool {
-    mostSamples(of: column) { WrittenNumber($0) != nil && WrittenTime($0)?.start.date == nil }
+    mostSamples(of: column) { WrittenNumber($0) != nil && !WrittenTime.hasDate($0) }
   }
 
   private func isBlank(_ column: Int) -> Bool { rows.allSatisfy { ($0[column] ?? "").isEmpty } }

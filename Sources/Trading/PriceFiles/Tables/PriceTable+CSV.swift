@@ -69,13 +69,13 @@ extension PriceTable {
   /// The position of the first row of data.
   private static func firstRow(in records: [CSVRecord]) -> Int? {
     for (index, record) in records.enumerated() {
-      let dateColumn = record.fields.firstIndex(where: isDate)
-      let numbers = record.fields.count { WrittenNumber($0) != nil && !isDate($0) }
-      let hasSplitDate = numbers > 3 && isDate(record.fields.prefix(3).joined(separator: " "))
+      let dateColumn = record.fields.firstIndex(where: WrittenTime.hasDate)
+      let numbers = record.fields.count { WrittenNumber($0) != nil && !WrittenTime.hasDate($0) }
+      let hasSplitDate = numbers > 3 && WrittenTime.hasDate(record.fields.prefix(3).joined(separator: " "))
       if hasSplitDate { return index }
       guard let dateColumn, numbers > 0 else { continue }
       // Rows without a readable price may come first.
-      let heading = records[..<index].lastIndex { !isDate($0.fields.dropFirst(dateColumn).first ?? "") }
+      let heading = records[..<index].lastIndex { !WrittenTime.hasDate($0.fields.dropFirst(dateColumn).first ?? "") }
       return heading.map { $0 + 1 } ?? 0
     }
     return nil
@@ -94,10 +94,8 @@ extension PriceTable {
   /// Whether a record at the end is a note or a total. One that starts with a digit may be a row that was cut short.
   private static func isFooter(_ record: CSVRecord) -> Bool {
     let startsWithDigit = record.fields[0].first?.isNumber == true
-    return !startsWithDigit && !record.fields.contains(where: isDate)
+    return !startsWithDigit && !record.fields.contains(where: WrittenTime.hasDate)
   }
-
-  private static func isDate(_ field: String) -> Bool { WrittenTime(field)?.start.date != nil }
 }
 
 extension Array {

@@ -66,7 +66,7 @@ private struct JSONRowCollector {
       let members = Self.members(of: object)
       let rowsBefore = table.rows.count
       try collect(listsOf: members, path: list, shared: shared)
-      let isContainer = table.rows.count > rowsBefore && !members.fields.values.contains(where: Self.isTime)
+      let isContainer = table.rows.count > rowsBefore && !members.fields.values.contains(where: WrittenTime.hasDate)
       if !isContainer, !members.fields.isEmpty {
         try addRow(members.fields, number: number, list: list, shared: shared)
       }
@@ -91,7 +91,7 @@ private struct JSONRowCollector {
   private mutating func collect(columns: [(name: String, values: [String])], path: String, shared: Fields)
     throws(PriceFileError)
   {
-    guard let times = columns.first(where: { $0.values.first.map(Self.isTime) == true }) else { return }
+    guard let times = columns.first(where: { $0.values.first.map(WrittenTime.hasDate) == true }) else { return }
     let uneven = columns.first { $0.values.count != times.values.count && $0.values.contains { Double($0) != nil } }
     if let uneven {
       throw PriceFileError(
@@ -155,8 +155,6 @@ private struct JSONRowCollector {
     default: nil
     }
   }
-
-  private static func isTime(_ text: String) -> Bool { WrittenTime(text)?.start.date != nil }
 
   private static func isKeyedByTime(_ object: [String: Any]) -> Bool {
     !object.isEmpty && object.keys.allSatisfy { WrittenTime($0)?.kind == .dateAndClock }

@@ -91,6 +91,8 @@ struct WrittenTime {
     return start.clock == nil ? .date : .dateAndClock
   }
 
+  static func hasDate(_ text: String) -> Bool { WrittenTime(text)?.start.date != nil }
+
   /// Reads seconds or milliseconds since 1970.
   private static func unixSeconds(_ text: String) -> Int64? {
     guard text.allSatisfy({ $0.isASCIIDigit || $0 == "." }), let number = Double(text) else { return nil }

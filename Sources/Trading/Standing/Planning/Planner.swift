@@ -305,11 +305,3 @@ private struct Planner {
     }
   }
 }
-
-extension SlotRange {
-  /// These slots, cut wherever one of `ranges` begins or ends.
-  func cut(by ranges: [SlotRange]) -> [SlotRange] {
-    let edges = Set(([self] + ranges).compactMap(common).flatMap { [$0.start, $0.end] }).sorted()
-    return zip(edges, edges.dropFirst()).map(SlotRange.init)
-  }
-}

@@ -1,5 +1,6 @@
 import Market
 import NodeAPI
+import NodeCore
 import WorkerProtocol
 
 /// The owner's screen.
