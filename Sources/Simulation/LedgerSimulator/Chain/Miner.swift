@@ -35,23 +35,23 @@ final class Miner {
     return fundedChannels.filter { addresses.contains($0.payer) }
   }
 
+  private func channels(from payer: Owner, to payee: Owner) -> [Channel] {
+    channels(from: payer).filter { $0.terms.payout == payee.savings }
+  }
+
   /// What one owner's deposits with another hold, spent or not.
   func depositedMicros(by payer: Owner, with payee: Owner) -> Int64 {
-    channels(from: payer).filter { $0.terms.payout == payee.savings }.sum {
-      chain.latest.channels[$0.id]?.balanceMicros ?? 0
-    }
+    channels(from: payer, to: payee).sum { chain.latest.channels[$0.id]?.balanceMicros ?? 0 }
   }
 
   /// What one owner has collected from another's deposits.
   func collectedMicros(from payer: Owner, by payee: Owner) -> Int64 {
-    channels(from: payer).filter { $0.terms.payout == payee.savings }.sum {
-      chain.latest.channels[$0.id]?.claimedMicros ?? 0
-    }
+    channels(from: payer, to: payee).sum { chain.latest.channels[$0.id]?.claimedMicros ?? 0 }
   }
 
   /// What one owner could still collect from another's deposits with the vouchers that it holds.
   func collectibleMicros(from payer: Owner, by payee: Owner) -> Int64 {
-    channels(from: payer).filter { $0.terms.payout == payee.savings }.sum { channel in
+    channels(from: payer, to: payee).sum { channel in
       guard let state = chain.latest.channels[channel.id] else { return 0 }
       return state.spentMicros(voucherMicros: payee.papers.voucherMicros[channel.id] ?? 0) - state.claimedMicros
     }
@@ -75,9 +75,7 @@ final class Miner {
   func mine() {
     let before = chain.blocks.count
     chain.mine(now: world.time)
-    for block in chain.blocks.dropFirst(before) {
-      if let (submission, hasSucceeded) = block.mined, hasSucceeded { note(submission.call) }
-    }
+    for action in chain.blocks.dropFirst(before).compactMap(\.successfulAction) { note(action) }
     guard world.isFaulty, chain.blocks.count > before, world.happens(oneIn: 10) else { return }
     // Most are undone before they are confirmed, and some afterwards.
     let number = ModelChain.number(at: world.time)
@@ -90,7 +88,7 @@ final class Miner {
     }
   }
 
-  private func note(_ call: WalletCall) {
+  private func note(_ action: WalletAction) {
     func log(_ verb: String, _ micros: Int64, in channel: Channel) {
       func name(_ wallet: EVMAddress) -> String {
         world.owners.first { $0.addresses.contains(wallet) }?.description ?? ""
@@ -99,13 +97,11 @@ final class Miner {
         "  chain: \(verb) of \(money(micros)) in the channel of \(world.text(channel.salt.openedAt)), \(name(channel.payer)) to \(name(channel.terms.claimant))"
       )
     }
-    switch call.action {
-    case .deposit(let channel, let micros):
-      if !fundedChannels.contains(channel) { fundedChannels.append(channel) }
-      log("deposit", micros, in: channel)
+    if let channel = action.fundedChannel, !fundedChannels.contains(channel) { fundedChannels.append(channel) }
+    switch action {
+    case .deposit(let channel, let micros): log("deposit", micros, in: channel)
     case .sponsoredDeposit(let signed):
       world.count(.sponsoredDeposit)
-      if !fundedChannels.contains(signed.channel) { fundedChannels.append(signed.channel) }
       log("sponsored deposit", signed.micros, in: signed.channel)
     case .withdrawal(let channel, let micros):
       world.count(.withdrawalAfterNotice)

@@ -97,6 +97,8 @@ final class ModelChain {
     let state: ChainState
     /// The transaction that it contains, and whether that has succeeded.
     var mined: (submission: Submission, hasSucceeded: Bool)?
+
+    var successfulAction: WalletAction? { mined?.hasSucceeded == true ? mined?.submission.call.action : nil }
   }
 
   static let blockMilliseconds: TimeSpan = 2000

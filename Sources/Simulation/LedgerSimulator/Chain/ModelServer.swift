@@ -11,20 +11,17 @@ final class ModelServer: Chain, WalletHost {
 
   static let confirmations: Int64 = 5
 
-  private unowned let world: World
   private let owner: Owner
   private let wallet: EVMAddress
-  private let time: Timestamp
   /// Whether the node has been killed in this round. Nothing that it does afterwards has an effect.
   private(set) var isKilled = false
 
-  init(_ world: World, owner: Owner, wallet: EVMAddress, now: Timestamp) {
-    self.world = world
+  init(of owner: Owner, wallet: EVMAddress) {
     self.owner = owner
     self.wallet = wallet
-    time = now
   }
 
+  private var world: World { owner.world }
   private var chain: ModelChain { world.miner.chain }
 
   /// Kills the node now and then. A round that sends a transaction is the most interesting one to cut short.
@@ -41,7 +38,7 @@ final class ModelServer: Chain, WalletHost {
   /// The server's latest block. Behind one address there may be several servers, some of which lag.
   private func head() -> Int64 {
     let lags = owner.serverFault == .lagging && world.happens(oneIn: 2)
-    return ModelChain.number(at: time) - (lags ? world.draw(1...600) : 0)
+    return ModelChain.number(at: world.time) - (lags ? world.draw(1...600) : 0)
   }
 
   // MARK: The server
@@ -72,7 +69,7 @@ final class ModelServer: Chain, WalletHost {
 
   func estimateGas(_ call: WalletCall) throws(ChainError) -> Int64 {
     try request(oneIn: 40)
-    guard chain.latest.applying(call.action, from: call.sender, at: time) != nil else {
+    guard chain.latest.applying(call.action, from: call.sender, at: world.time) != nil else {
       if chain.latest.isPaused { world.count(.pausedToken) }
       throw .refused("execution reverted")
     }
@@ -106,15 +103,10 @@ final class ModelServer: Chain, WalletHost {
       guard !keepsOldStates else { throw .rateLimited }
       guard blocks.count <= owner.logRange else { throw .refused("the range is too wide") }
     }
-    var channels: [Channel] = []
     // A server that lags leaves out the logs that it does not have, without saying so.
-    for block in chain.blocks where blocks.contains(block.number) && block.number <= head {
-      guard let (submission, hasSucceeded) = block.mined, hasSucceeded,
-        let channel = submission.call.action.fundedChannel, channel.payer == wallet
-      else { continue }
-      world.count(.depositFound)
-      channels.append(channel)
-    }
+    let searched = chain.blocks.filter { blocks.contains($0.number) && $0.number <= head }
+    let channels = searched.compactMap(\.successfulAction?.fundedChannel).filter { $0.payer == wallet }
+    for _ in channels { world.count(.depositFound) }
     return DepositPage(channels: channels, startTime: ModelChain.time(of: blocks.lowerBound))
   }
 

@@ -109,8 +109,7 @@ struct ClaimMoves {
     hours.start = max(hours.start, (world.time + 11 * .minute).nextSlot)
     hours.end = min(hours.end, hours.start + world.draw(2...12) * .slot, world.horizon)
     guard hours.start < hours.end else { return }
-    buyer.buy(
-      hours.bid(
-        in: world, atMost: buyer.cheat == nil ? min(offer.price.micros, RentingMoves.priceLimit) : offer.price.micros))
+    let limit = buyer.cheat == nil ? min(offer.price.micros, RentingMoves.priceLimit) : offer.price.micros
+    buyer.buy(hours.bid(in: world, atMost: limit))
   }
 }

@@ -48,7 +48,7 @@ struct InterruptionMoves {
 }
 
 extension World {
-  /// Whether the next purchase accepts interruptions: true for half of them where the market has any, and otherwise nil.
+  /// Whether the next purchase accepts interruptions: true for half of them where the market has any.
   func drawInterruptible() -> Bool { hasInterruptions && happens(oneIn: 2) }
 }
 

@@ -89,8 +89,7 @@ struct MoneyMoves {
 
   /// A provider bypasses its node, and takes a whole voucher with the advance in it.
   private func collectEarly() {
-    guard let provider = world.pickRunning(world.providers), let ledger = provider.node?.ledger else { return }
-    let uses = ledger.walletDemand(now: world.time).channels.sorted { $0.key < $1.key }.map(\.value)
+    guard let provider = world.pickRunning(world.providers), let uses = provider.node?.channelUses else { return }
     guard let use = world.pick(uses.filter { $0.isIncoming && $0.advanceMicros > 0 }) else { return }
     world.did(.wallet, by: provider, "collects an advance of \(money(use.advanceMicros))")
     provider.cheatedRenters.append(use.node)

@@ -17,20 +17,19 @@ extension Owner {
 
   /// Places a bid, after the deposits that it needs.
   func buy(_ bid: Bid, extending lease: Deal? = nil, then plan: ((Deal) -> Void)? = nil) {
-    guard let node else { return }
     var bid = bid
     bid.expiry = min(bid.expiry, world.time + .slot)
-    prepare(for: bid) { [self] in
-      node.submit(.place(.bid(bid))) { [self] result in
-        guard case .success(let id) = result else { return world.log("  the bid is refused: \(result)") }
-        plans[id] = plan
-        if let lease { node.post(.extends(id, lease: lease.trade, expiry: bid.expiry)) }
-      }
+    place(bid) { [self] result in
+      guard case .success(let id) = result else { return world.log("  the bid is refused: \(result)") }
+      plans[id] = plan
+      if let lease { node?.post(.extends(id, lease: lease.trade, expiry: bid.expiry)) }
     }
   }
 
-  /// Has the wallets pay ahead of a bid.
-  func prepare(for bid: Bid, then place: @escaping () -> Void) {
+  /// Has the wallets pay ahead of a bid, and then submits it.
+  func place(
+    _ bid: Bid, then reply: @escaping (Result<OrderID, CommandRefusal>) -> Void, whenSigned: ((OrderID) -> Void)? = nil
+  ) {
     guard let node else { return }
     world.did(
       nil, by: self,
@@ -39,8 +38,9 @@ extension Owner {
     for provider in world.providers where market.ask({ $0.board.profile(of: provider.key) == nil }) {
       market.post(.fetchProfile(provider.key))
     }
-    guard let payments = node.payments else { return place() }
-    node.after(1000) { payments.prepay(for: bid, then: place) }
+    let submit = { node.submit(.place(.bid(bid)), then: reply, whenSigned: whenSigned) }
+    guard let payments = node.payments else { return submit() }
+    node.after(1000) { payments.prepay(for: bid, then: submit) }
   }
 
   /// The lease as its node knows it; nil if it is over.

@@ -35,7 +35,7 @@ struct RentingMoves {
     hours.end = min(hours.end + 30 * .minute, world.horizon)
     bid.window = hours.slots
     if world.happens(oneIn: 4) { bid.minimumGPUs = 1 }
-    if world.drawInterruptible() == true { bid.acceptInterruptions() }
+    if world.drawInterruptible() { bid.acceptInterruptions() }
     renter.buy(bid, then: plan)
   }
 

@@ -20,8 +20,6 @@ struct RunnerMoves {
 
   var workspaceRental: Move { move("rent with a workspace", weight: 6, rentWithWorkspace) }
 
-  private var nowMs: Timestamp { world.time }
-
   private func move(_ name: String, weight: Int = 1, _ play: @escaping (RunnerHost) -> Void) -> Move {
     Move(name, nil, weight: weight) {
       guard let renter = world.pickRunning(world.renters) else { return }
@@ -50,7 +48,7 @@ struct RunnerMoves {
     for number in 0..<world.draw(1...5) {
       task.workMs = world.draw(1...8) * .slot
       task.unattendedMs = world.happens(oneIn: 3) ? task.workMs : nil
-      var job = Job(id: "\(host.owner)-\(world.actionCount)-\(number)", task: task, createdMs: nowMs, results: "")
+      var job = Job(id: "\(host.owner)-\(world.actionCount)-\(number)", task: task, createdMs: world.time, results: "")
       job.sweep = "sweep"
       job.maximumRunning = limit
       job.isQueued = true
@@ -69,13 +67,13 @@ struct RunnerMoves {
     scaling.maximum = scaling.minimum
     let role = ReplicaRole(service: service.name, version: 1, port: 1)
     var version = Service.Version(task: newTask(), role: role, probe: ReadinessProbe(), scaling: scaling)
-    let request = service.job("", of: version, results: "", now: nowMs).machineRequest
+    let request = service.job("", of: version, results: "", now: world.time).machineRequest
     guard let plan = host.owner.node?.purchases.plans(for: request).plans.first else { return }
     version.hourlyMicros = plan.hourlyMicros
     version.confirmedPriceMicros = plan.hourlyMicros
     service.versions = [version]
     world.did(nil, by: host.owner, "serves with \(scaling.minimum) replicas at \(money(plan.hourlyMicros))")
-    host.files.service = RunnerFiles.ServiceFolder(service: service, consentMs: nowMs)
+    host.files.service = RunnerFiles.ServiceFolder(service: service, consentMs: world.time)
   }
 
   private func rentWithWorkspace(on host: RunnerHost) {
@@ -95,8 +93,8 @@ struct RunnerMoves {
     for job in host.files.openJobs.map(\.job) where job.awaitsConsent && !host.jobAudit.isStopped(job) {
       world.did(nil, by: host.owner, "resumes job \(job.id)")
       world.count(.jobResumed)
-      host.files.jobs[job.id]?.consentMs = nowMs
-      if job.replica != nil { host.files.service?.consentMs = nowMs }
+      host.files.jobs[job.id]?.consentMs = world.time
+      if job.replica != nil { host.files.service?.consentMs = world.time }
     }
   }
 

@@ -102,7 +102,7 @@ struct StrangerMoves {
     let isLong = resells || (stranger.cheat?.makesDeposit == false && world.happens(oneIn: 2))
     let hours = world.hours(gpus: world.draw(1...4), slots: world.draw(isLong ? 60...200 : 4...16), after: delay)
     var bid = hours.bid(in: world, atMost: RentingMoves.priceLimit)
-    if world.drawInterruptible() == true { bid.acceptInterruptions() }
+    if world.drawInterruptible() { bid.acceptInterruptions() }
     bid.minimumGPUs = 1
     stranger.buy(bid) { deal in
       if stranger.cheat == .staysAway { stranger.stop() }
@@ -178,8 +178,7 @@ struct StrangerMoves {
 
   private func replayVouchers(as thief: Owner) {
     guard let host = world.providers[0].node else { return }
-    let channels = host.ledger.walletDemand(now: world.time).channels.sorted { $0.key < $1.key }
-    let copies = channels.map { $0.value.voucher.signed(by: thief.market.identity, network: world.genesis.networkID) }
+    let copies = host.channelUses.map { $0.voucher.signed(by: thief.market.identity, network: world.genesis.networkID) }
     host.post(.received(.account(AccountMessage(vouchers: copies).encoded()), from: thief.key))
     host.after(.minute) {
       world.require(host.accounts.coverMicros(of: thief.key) == 0, .ownDeposit, "\(thief) has cover")

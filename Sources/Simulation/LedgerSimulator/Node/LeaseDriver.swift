@@ -44,10 +44,9 @@ final class LeaseDriver {
     case .askWhetherDone(let trade):
       if world.happens(oneIn: 4) { node.after(100) { self.node.post(.lease(.done(trade))) } }
     case .tell(let trade, let notice):
-      if notice == .ready, node.ledger.leases.lease(trade)?.own == .provider { world.deal(trade)?.wasOpened = true }
-      guard let lease = node.ledger.leases.lease(trade), lease.own == .provider, let time = lease.endTime else {
-        return
-      }
+      guard let lease = node.ledger.leases.lease(trade), lease.own == .provider else { return }
+      if notice == .ready { world.deal(trade)?.wasOpened = true }
+      guard let time = lease.endTime else { return }
       world.deal(trade).map(PathAudit.init)?.check(lease)
       InterruptionAudit(provider: node.owner).checkEnd(of: lease)
       node.market.post(.supply(.leaseEnded(trade, at: min(time, world.time))))

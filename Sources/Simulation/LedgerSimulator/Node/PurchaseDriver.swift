@@ -39,7 +39,6 @@ final class PurchaseDriver {
 
   private var owner: Owner { node.owner }
   private var world: World { node.world }
-  private var nowMs: Timestamp { world.time }
 
   private func document<Document>(_ build: (DocumentBuilder) -> Document) -> Document {
     node.market.ask { build(DocumentBuilder(core: $0, now: world.time)) }
@@ -143,7 +142,7 @@ final class PurchaseDriver {
       plan = self.plan(question, for: request) ?? plan
       plan.explain(span)
     }
-    return candidate.quoted(plan, now: nowMs)
+    return candidate.quoted(plan, now: world.time)
   }
 
   private func extensionPlans(for request: PurchaseRequest) -> PurchasePlans {
@@ -191,7 +190,7 @@ final class PurchaseDriver {
 
   private func handle(_ event: PurchaseCore.Event, of pending: Request) {
     var request = pending
-    switch request.core.handle(event, now: nowMs) {
+    switch request.core.handle(event, now: world.time) {
     case .findBid(let attempt): findBid(under: "\(request.key)-\(attempt)", for: request)
     case .plan(let wanted): handle(.plans(plans(for: wanted)), of: request)
     case .pause(let milliseconds): pause(request, for: milliseconds)
@@ -225,30 +224,27 @@ final class PurchaseDriver {
       return handle(.invalidBid(reason: "its hours have passed"), of: request)
     }
     busyKeys.insert(request.key)
-    owner.prepare(for: bid) { [self] in
-      node.submit(.place(.bid(bid))) { [self] result in
-        busyKeys.remove(request.key)
-        guard case .success(let id) = result else {
-          guard case .failure(.notDurableYet) = result else {
-            return handle(.invalidBid(reason: "\(result)"), of: request)
-          }
-          return reply(to: request.number, .failure(CallFailure(.unavailable, "the bid is not on disk yet")))
-        }
-        let extended = wanted.extends.flatMap { TradeID(hex: $0) }
-        node.post(.extends(id, lease: extended, expiry: .maximum))
+    owner.place(bid) { [self] result in
+      busyKeys.remove(request.key)
+      switch result {
+      case .success(let id):
+        node.post(.extends(id, lease: wanted.extends.flatMap { TradeID(hex: $0) }, expiry: .maximum))
         follow(id, for: request)
-      } whenSigned: { [self] id in
-        owner.disk.keyedBids[key] = KeyedBid(bid: id, order: request.order)
-        owner.plans[id] = { [world] deal in
-          let total = deal.terms.total.micros
-          world.require(total <= request.order.terms.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
-          if let part = request.order.terms.parts?.first(where: { $0.endMs == deal.terms.end }) {
-            world.require(total <= part.totalMicros, .plannedPart, "\(deal) costs \(money(total))")
-          }
-          let isAsConfirmed = deal.terms.tier == .firm || request.order.terms.interruptionNoticeMs != nil
-          world.require(isAsConfirmed, .firmLease, "\(deal) was confirmed as a firm one")
-          request.useLease(deal)
+      case .failure(.notDurableYet):
+        reply(to: request.number, .failure(CallFailure(.unavailable, "the bid is not on disk yet")))
+      case .failure: handle(.invalidBid(reason: "\(result)"), of: request)
+      }
+    } whenSigned: { [self] id in
+      owner.disk.keyedBids[key] = KeyedBid(bid: id, order: request.order)
+      owner.plans[id] = { [world] deal in
+        let total = deal.terms.total.micros
+        world.require(total <= request.order.terms.totalMicros, .plannedCost, "\(deal) costs \(money(total))")
+        if let part = request.order.terms.parts?.first(where: { $0.endMs == deal.terms.end }) {
+          world.require(total <= part.totalMicros, .plannedPart, "\(deal) costs \(money(total))")
         }
+        let isAsConfirmed = deal.terms.tier == .firm || request.order.terms.interruptionNoticeMs != nil
+        world.require(isAsConfirmed, .firmLease, "\(deal) was confirmed as a firm one")
+        request.useLease(deal)
       }
     }
   }

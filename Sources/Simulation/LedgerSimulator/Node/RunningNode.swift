@@ -1,4 +1,5 @@
 import Accounts
+import Channels
 import Coordination
 import Gossip
 import Leases
@@ -46,6 +47,10 @@ final class RunningNode {
   var world: World { owner.world }
   var market: VirtualNode { owner.market }
   var accounts: AccountCore { ledger.accounts }
+  /// In the order of the channels' ids.
+  var channelUses: [ChannelUse] {
+    ledger.walletDemand(now: world.time).channels.sorted { $0.key < $1.key }.map(\.value)
+  }
 
   func start() {
     world.require(ledger.storeFaults.isEmpty, .readable, "\(owner): \(ledger.storeFaults)")

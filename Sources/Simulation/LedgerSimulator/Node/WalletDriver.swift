@@ -73,7 +73,7 @@ final class WalletDriver {
     guard node.owner.settings.wallet != nil else { return }
     for index in cores.indices {
       var core = cores[index]
-      let server = ModelServer(world, owner: node.owner, wallet: core.address, now: world.time)
+      let server = ModelServer(of: node.owner, wallet: core.address)
       core.runRound(on: server, host: server, now: world.time)
       guard !server.isKilled else {
         world.count(.killedInRound)

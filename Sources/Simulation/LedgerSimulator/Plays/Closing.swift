@@ -53,8 +53,7 @@ struct Closing {
   /// What a stranger has been paid stays in its channel until it collects that, which it does without its node.
   private func collectPayoutsOfStrangers() {
     for provider in world.providers {
-      let channels = provider.node?.ledger.walletDemand(now: world.time).channels ?? [:]
-      for (_, use) in channels.sorted(by: { $0.key < $1.key }) where !use.isIncoming {
+      for use in provider.node?.channelUses ?? [] where !use.isIncoming {
         guard let stranger = world.owner(of: use.node), stranger.cheat != nil else { continue }
         world.miner.collect(use.voucher, by: stranger)
       }
@@ -63,8 +62,8 @@ struct Closing {
 
   /// A restored node leaves what it may owe in its channel, until its owner says that the other node is gone for good.
   private func releaseDepositsWithStrangers(of owner: Owner) {
-    let channels = owner.node?.ledger.walletDemand(now: world.time).channels ?? [:]
-    let creditors = Set(channels.values.filter { $0.possibleDebtMicros > 0 }.map(\.node))
+    let channels = owner.node?.channelUses ?? []
+    let creditors = Set(channels.filter { $0.possibleDebtMicros > 0 }.map(\.node))
     let strangers = creditors.filter { world.owner(of: $0)?.cheat != nil }
     guard !strangers.isEmpty else { return }
     for stranger in strangers.sorted() { owner.perform(.acceptBalance(stranger)) }

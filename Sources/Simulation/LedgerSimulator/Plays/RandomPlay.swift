@@ -61,13 +61,12 @@ struct RandomPlay {
     if hasLightning { world.lightning = ModelLightning(world) }
     if scenario == .paths { world.paths = ModelPaths(world) }
     addParties(usingWallets: features.contains(.wallet), deliveringByHand: hasForwards)
-    let jobMoves = hasJobs ? RunnerMoves(world: world).all : []
-    let lightningMoves = hasLightning ? LightningMoves(world: world).all : []
-    let pathMoves = scenario == .paths ? PathMoves(world: world).all : []
-    let interruptionMoves = world.hasInterruptions ? InterruptionMoves(world: world).all : []
-    let forwardMoves = hasForwards ? ForwardMoves(world: world).all : []
-    let usualMoves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
-    let moves = usualMoves + jobMoves + lightningMoves + pathMoves + interruptionMoves + forwardMoves
+    var moves = Move.all(in: world).filter { $0.feature.map(features.contains) ?? true }
+    if hasJobs { moves += RunnerMoves(world: world).all }
+    if hasLightning { moves += LightningMoves(world: world).all }
+    if scenario == .paths { moves += PathMoves(world: world).all }
+    if world.hasInterruptions { moves += InterruptionMoves(world: world).all }
+    if hasForwards { moves += ForwardMoves(world: world).all }
     world.run(for: .minute)
     world.isFaulty = world.happens(oneIn: 2)
     world.killsRunners = hasJobs && !world.happens(oneIn: 4)

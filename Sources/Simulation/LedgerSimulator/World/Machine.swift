@@ -174,26 +174,25 @@ final class Machine {
     }
   }
 
+  private func deal(of held: HeldLease) -> Deal? { held.lease.lease.trade.flatMap(world.deal) }
+  private func isOver(_ held: HeldLease) -> Bool { deal(of: held).map { owner.openLease($0) == nil } == true }
+
   /// An extension takes over a running container. If that happens late, it also gets the time since its start.
   private func handOverContainer(to held: HeldLease) {
-    guard let formerLease = containers[held.id]?.lease.lease, formerLease != held.lease.lease else { return }
+    guard let running = containers[held.id], running.lease.lease != held.lease.lease else { return }
     containers[held.id]?.lease.lease = held.lease.lease
-    guard let former = formerLease.trade.flatMap(world.deal),
-      let next = held.lease.lease.trade.flatMap(world.deal)
-    else { return }
+    guard let former = deal(of: running), let next = deal(of: held) else { return }
     next.computed = next.computed.union(former.computed.part(from: next.terms.start))
     former.computed = former.computed.part(to: next.terms.start)
   }
 
   /// Only the same workspace may get a disk, and only once the rental before is over.
   private func handOverDisk(from former: HeldLease, to held: HeldLease) {
-    let deals = [former, held].map { $0.lease.lease.trade.flatMap(world.deal) }
     let isSameWorkspace =
-      deals[0]?.renter === deals[1]?.renter && held.lease.setup.diskKey != nil
+      deal(of: former)?.renter === deal(of: held)?.renter && held.lease.setup.diskKey != nil
       && former.lease.setup.diskKey == held.lease.setup.diskKey
-    let isOver = deals[0].map { owner.openLease($0) == nil } == true
     world.require(
-      isSameWorkspace && isOver, .ownDisk,
+      isSameWorkspace && isOver(former), .ownDisk,
       "lease \(held.lease.lease.short(10)) gets the disk of \(former.lease.lease.short(10))")
     world.count(.keptDiskResumed)
     contents[held.id]?.isKept = true
@@ -203,8 +202,7 @@ final class Machine {
   /// Now and then, a new disk needs the room of one that a workspace has left.
   private func shortage(for held: HeldLease) -> DiskShortage? {
     let left = records.values.filter { record in
-      let isOver = record.lease.lease.trade.flatMap(world.deal).map { owner.openLease($0) == nil } == true
-      return record.fetchEndMs != nil && record.lease.setup.diskKey != nil && owner.node != nil && isOver
+      record.fetchEndMs != nil && record.lease.setup.diskKey != nil && owner.node != nil && isOver(record)
     }
     guard contents[held.id] == nil, let victim = left.map(\.id).min(), world.happens(oneIn: 8) else { return nil }
     world.count(.keptDiskEvicted)
@@ -223,7 +221,7 @@ final class Machine {
     }
     account()
     let isResumed = containers[held.id]?.lease.isPaused == true && !held.lease.isPaused
-    if isResumed { held.lease.lease.trade.flatMap(world.deal)?.resumptions += 1 }
+    if isResumed { deal(of: held)?.resumptions += 1 }
     containers[held.id] = held
     contents[held.id] = contents[held.id] ?? ModelContainer()
     contents[held.id]?.start(command: held.lease.setup.command, isPaused: held.lease.isPaused)
@@ -271,7 +269,7 @@ final class Machine {
     for held in containers.values where since < world.time && !held.lease.isPaused {
       let working = held.gpus.count { !condition.lostGPUs.contains($0.id) }
       let block = GPUBlock(gpus: Int64(working), start: since, end: world.time)
-      held.lease.lease.trade.flatMap(world.deal)?.computed.append(block)
+      deal(of: held)?.computed.append(block)
     }
   }
 }
