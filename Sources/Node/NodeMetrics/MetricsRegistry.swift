@@ -53,23 +53,24 @@ public final class MetricsRegistry: MetricsFactory {
   ///   without a series are left out.
   public func text(adding samples: [MetricSample] = []) -> String {
     let sampled = Dictionary(grouping: samples, by: \.name)
-    var text = PrometheusText()
+    var text = ""
     for definition in definitions {
-      var lines: [PrometheusText.Line] = []
+      let labels = definition.labels.map(\.name)
+      var lines = ""
       for values in definition.combinations {
         let series = Series(name: definition.name, values: values)
         if let histogram = histograms[series] {
           lines += PrometheusText.lines(of: histogram, definition, values)
         } else if let counter = counters[series], sampled[definition.name] == nil {
-          lines.append(.init(definition.name, definition.labels.map(\.name), values, .integer(counter.value)))
+          lines += PrometheusText.line(definition.name, labels, values, .integer(counter.value))
         }
       }
       for sample in sampled[definition.name] ?? [] {
-        lines.append(.init(definition.name, definition.labels.map(\.name), sample.labels, sample.value))
+        lines += PrometheusText.line(definition.name, labels, sample.labels, sample.value)
       }
-      text.add(definition, lines)
+      if !lines.isEmpty { text += PrometheusText.header(of: definition) + lines }
     }
-    return text.text
+    return text
   }
 
   private func series(_ label: String, _ dimensions: [(String, String)]) -> Series? {

@@ -17,11 +17,7 @@ public struct MetricSample: Hashable, Sendable {
   }
 
   /// 1 for what is true, else 0.
-  public init(_ name: String, _ labels: [String] = [], isTrue: Bool) {
-    self.name = name
-    self.labels = labels
-    value = .integer(isTrue ? 1 : 0)
-  }
+  public init(_ name: String, _ labels: [String] = [], isTrue: Bool) { self.init(name, labels, isTrue ? 1 : 0) }
 
   /// Nanoseconds, shown in seconds.
   public init(_ name: String, _ labels: [String] = [], nanoseconds: Int64) {
@@ -55,58 +51,40 @@ public enum MetricValue: Hashable, Sendable {
 
 /// Prometheus' text format, version 0.0.4
 /// (https://prometheus.io/docs/instrumenting/exposition_formats/#text-based-format).
-struct PrometheusText {
-  /// A line of one series.
-  struct Line {
-    let name: String
-    let labels: [(name: String, value: String)]
-    let value: MetricValue
-
-    init(_ name: String, _ labels: [String], _ values: [String], _ value: MetricValue) {
-      self.name = name
-      self.labels = zip(labels, values).map { ($0, $1) }
-      self.value = value
-    }
+enum PrometheusText {
+  /// The lines that introduce a metric.
+  static func header(of definition: MetricDefinition) -> String {
+    "# HELP \(definition.name) \(escapeHelp(definition.help))\n# TYPE \(definition.name) \(definition.kind.name)\n"
   }
 
-  private(set) var text = ""
-
-  /// Adds a metric with its series; without any it is left out.
-  mutating func add(_ definition: MetricDefinition, _ lines: [Line]) {
-    guard !lines.isEmpty else { return }
-    text += "# HELP \(definition.name) \(Self.escapeHelp(definition.help))\n"
-    text += "# TYPE \(definition.name) \(definition.kind.name)\n"
-    for line in lines {
-      text += line.name
-      if !line.labels.isEmpty {
-        let labels = line.labels.map { "\($0.name)=\"\(Self.escapeLabel($0.value))\"" }
-        text += "{\(labels.joined(separator: ","))}"
-      }
-      text += " \(line.value.text)\n"
-    }
+  /// The line of one series.
+  static func line(_ name: String, _ labels: [String], _ values: [String], _ value: MetricValue) -> String {
+    let pairs = zip(labels, values).map { "\($0)=\"\(escapeLabel($1))\"" }
+    let selector = pairs.isEmpty ? "" : "{\(pairs.joined(separator: ","))}"
+    return "\(name)\(selector) \(value.text)\n"
   }
 
   /// The lines of a histogram: the buckets, each with all observations up to its bound, then the sum and the count.
-  static func lines(of histogram: HistogramCell, _ definition: MetricDefinition, _ values: [String]) -> [Line] {
+  static func lines(of histogram: HistogramCell, _ definition: MetricDefinition, _ values: [String]) -> String {
     let labels = definition.labels.map(\.name)
     let (counts, sum) = histogram.snapshot
     func value(_ number: Int64) -> MetricValue {
       histogram.buckets.unit == .seconds ? .nanoseconds(number) : .integer(number)
     }
     var total: Int64 = 0
-    var lines: [Line] = []
+    var lines = ""
     for (index, count) in counts.enumerated() {
       total += count
       let bound = index < histogram.buckets.bounds.count ? value(histogram.buckets.bounds[index]).text : "+Inf"
-      lines.append(Line("\(definition.name)_bucket", labels + ["le"], values + [bound], .integer(total)))
+      lines += line("\(definition.name)_bucket", labels + ["le"], values + [bound], .integer(total))
     }
-    lines.append(Line("\(definition.name)_sum", labels, values, value(sum)))
-    lines.append(Line("\(definition.name)_count", labels, values, .integer(total)))
+    lines += line("\(definition.name)_sum", labels, values, value(sum))
+    lines += line("\(definition.name)_count", labels, values, .integer(total))
     return lines
   }
 
   /// A label's value with backslashes, quotes and line breaks escaped.
-  static func escapeLabel(_ text: String) -> String {
+  private static func escapeLabel(_ text: String) -> String {
     var escaped = ""
     for character in text.unicodeScalars {
       switch character {
