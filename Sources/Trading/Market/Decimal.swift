@@ -18,13 +18,9 @@ public enum Decimal {
   public static func parse(_ text: some StringProtocol) -> Int64? {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard (1...2).contains(parts.count), parts[0].isDigits, let whole = Int64(parts[0]) else { return nil }
-    var micros: Int64 = 0
-    if parts.count == 2 {
-      guard (1...6).contains(parts[1].count), parts[1].isDigits else { return nil }
-      let padded = parts[1] + String(repeating: "0", count: 6 - parts[1].count)
-      guard let value = Int64(padded) else { return nil }
-      micros = value
-    }
+    let fraction = parts.count == 2 ? String(parts[1]) : "0"
+    guard (1...6).contains(fraction.count), fraction.isDigits else { return nil }
+    guard let micros = Int64(fraction + String(repeating: "0", count: 6 - fraction.count)) else { return nil }
     let (scaled, overflow) = whole.multipliedReportingOverflow(by: microsPerUnit)
     let (sum, carried) = scaled.addingReportingOverflow(micros)
     return overflow || carried ? nil : sum

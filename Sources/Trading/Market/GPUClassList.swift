@@ -24,11 +24,7 @@ public struct GPUClassList: Hashable, Sendable {
 
   /// Equal classes in equal order.
   public static func == (left: Self, right: Self) -> Bool {
-    if left.only != right.only { return false }
-    guard let one = left.several, let other = right.several else {
-      return left.several == nil && right.several == nil
-    }
-    return one === other || one.classes == other.classes
+    left.only == right.only && left.several?.classes == right.several?.classes
   }
 
   /// Feeds the classes to `hasher`.

@@ -139,11 +139,10 @@ public enum OrderRules {
   private static func check(_ offer: Offer, _ genesis: Genesis) throws(OrderError) {
     guard (1...offer.window.count).contains(offer.minimumSlots) else {
       throw .field(
-        "shortest lease", value: "\(genesis.span(ofSlots: offer.minimumSlots))",
+        "shortest lease", value: genesis.span(ofSlots: offer.minimumSlots),
         allowed: "\(genesis.span(ofSlots: 1)) to \(genesis.span(ofSlots: offer.window.count))")
     }
-    guard !offer.attributes.isEmpty else { return }
-    try check(offer.attributes)
+    if !offer.attributes.isEmpty { try check(offer.attributes) }
   }
 
   /// Checks what an offer says of the machine.
@@ -176,7 +175,7 @@ public enum OrderRules {
     }
     guard (1...bid.window.count).contains(bid.durationSlots) else {
       throw .field(
-        "duration", value: "\(genesis.span(ofSlots: bid.durationSlots))",
+        "duration", value: genesis.span(ofSlots: bid.durationSlots),
         allowed: "\(genesis.span(ofSlots: 1)) to \(genesis.span(ofSlots: bid.window.count)), the window's length")
     }
     if bid.isWhole {
