@@ -201,12 +201,7 @@ public struct GossipCore: Sendable {
   }
 
   mutating func greet(_ connection: ConnectionID, into effects: inout [GossipEffect]) {
-    let sender = Hello.Sender(
-      agent: agent, listenPort: isResting ? 0 : listenPort,
-      advertisedHost: advertisedHost, delivery: delivery, features: offeredFeatures, isUnsure: doubt != nil)
-    // A restored peer must not take a resting node's word for where its feed ends.
-    let peerHead = isResting ? nil : peers[connection].map { feeds.head(of: $0.node) }
-    effects.send(.hello(sender.wire(peerHead: peerHead)), to: connection, priority: .urgent)
+    effects.send(.hello(ownHello(on: connection)), to: connection, priority: .urgent)
     if !isResting { proofs.announceAll(to: connection, into: &effects) }
   }
 
@@ -230,7 +225,7 @@ public struct GossipCore: Sendable {
     feedSearch.disconnected(connection)
     catchUp.remove(connection)
     antiEntropy.disconnected(peer.node)
-    for fetch in endedFetches.keys.sorted() where endedFetches[fetch] == peer.node { endedFetches[fetch] = nil }
+    endedFetches = endedFetches.filter { $0.value != peer.node }
   }
 
   /// Ends the connection of a peer that sent what no honest node sends.

@@ -24,11 +24,7 @@ struct AntiEntropy: Sendable {
     var maySkip = false
   }
 
-  struct Range: Sendable, Equatable {
-    var author: NodeID
-    var from: UInt64
-    var through: UInt64
-  }
+  typealias Range = FeedRange
 
   private struct Outstanding: Sendable {
     var peer: NodeID

@@ -83,14 +83,12 @@ struct Comparison {
       outcome.answer.append(list(prefix, range.prefix(GossipParameters.Comparing.maximumListed)))
       return
     }
-    outcome.answer.append(
-      .children(
-        prefix,
-        (0..<16).map { digit in
-          let child = prefix.child(digit)
-          let range = self.range(child)
-          return range.isEmpty ? nil : cutPrint(range, depth: child.depth)
-        }))
+    let prints = (0..<16).map { digit -> UInt64? in
+      let child = prefix.child(digit)
+      let range = self.range(child)
+      return range.isEmpty ? nil : cutPrint(range, depth: child.depth)
+    }
+    outcome.answer.append(.children(prefix, prints))
   }
 
   private func list(_ prefix: AuthorPrefix, _ range: Range<Int>) -> ComparisonPart {

@@ -25,8 +25,7 @@ struct Comparisons: Sendable {
 
   /// The next moment at which a comparison may have to begin.
   var nextDue: Timestamp {
-    var next = Timestamp.maximum
-    for peer in pacing.values { next = min(next, peer.due ?? .maximum) }
+    var next = pacing.values.reduce(Timestamp.maximum) { min($0, $1.due ?? .maximum) }
     if let open, !queue.isEmpty { next = min(next, open.deadline) }
     return next
   }

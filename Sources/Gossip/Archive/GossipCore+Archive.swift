@@ -34,7 +34,7 @@ extension GossipCore {
     antiEntropy.forget(author)
     intake.dropWaiting(of: author, from: 1)
     intake.lost(author)
-    membership.forgetWay(to: author)
+    membership.direct.forgetWay(to: author)
     proofs.remove(author)
     return bulletins.removeAll(about: author)
   }

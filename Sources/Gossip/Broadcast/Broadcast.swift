@@ -291,13 +291,10 @@ struct Broadcast: Sendable {
 
   private mutating func ask(_ name: UInt64, now: Timestamp) {
     guard let wanted = missing[name] else { return }
-    var next = wanted.askedCount
-    while next < wanted.announcers.count,
-      neighbours[wanted.announcers[next]].map({ $0.inFlight >= parameters.graftsInFlight }) ?? true
-    {
-      next += 1
+    let next = wanted.announcers.dropFirst(wanted.askedCount).firstIndex { announcer in
+      neighbours[announcer].map { $0.inFlight < parameters.graftsInFlight } ?? false
     }
-    guard next < wanted.announcers.count else {
+    guard let next else {
       // Nobody can be asked now. An awaited answer has an alarm of its own; without one this is tried again later.
       if wanted.asking.isEmpty, wanted.askedCount < wanted.announcers.count {
         retryAlarms.append(name, at: now + parameters.nextGraftMilliseconds)
@@ -349,13 +346,10 @@ struct Broadcast: Sendable {
   /// An entry has arrived that may have been announced.
   private mutating func found(_ name: UInt64) {
     guard let wanted = missing[name] else { return }
-    for connection in wanted.announcers {
+    for (index, connection) in wanted.announcers.enumerated() {
       guard let slot = neighbours[connection]?.slot else { continue }
       items[name]?.holders.insert(slot)
-    }
-    for connection in wanted.announcers.prefix(wanted.askedCount) {
-      guard let slot = neighbours[connection]?.slot else { continue }
-      items[name]?.asked.insert(slot)
+      if index < wanted.askedCount { items[name]?.asked.insert(slot) }
     }
     forgetMissing(name)
   }

@@ -261,8 +261,7 @@ struct BulletinExchange: Sendable {
   func isSought(_ bulletin: Bulletin) -> Bool { bulletin.slot == .profile && searches[bulletin.subject] != nil }
 
   mutating func seekProfile(of node: NodeID, now: Timestamp, into effects: inout [GossipEffect]) {
-    guard searches[node] == nil else { return }
-    guard searches.count < Limits.maximumSearches else { return }
+    guard searches[node] == nil, searches.count < Limits.maximumSearches else { return }
     searches[node] = now + Limits.searchMilliseconds
     for connection in links.keys.sorted() { effects.send(.search(node), to: connection) }
   }

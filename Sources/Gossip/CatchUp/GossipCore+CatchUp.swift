@@ -67,12 +67,24 @@ extension GossipCore {
     }
   }
 
+  /// What has become of a feed that a peer advertised. That peer may have left since.
   private func state(of target: CatchUpTracker.Target, advertisedOn connection: ConnectionID?)
     -> CatchUpTracker.TargetState
   {
-    target.state(
-      advertisedBy: connection.flatMap { peers[$0]?.node },
-      isArchived: isArchived(target.author, through: target.sequence), feeds: feeds,
-      intake: intake, antiEntropy: antiEntropy, newKeys: newKeys)
+    let author = target.author
+    let feed = feeds.feed(of: author)
+    let head = feed?.head.sequence ?? 0
+    if head >= target.sequence || feed?.frozenFrom != nil || isArchived(author, through: target.sequence) {
+      return .reached
+    }
+    // Only the clock holds that entry back.
+    if intake.waitingEntry(of: author, at: head + 1) != nil { return .reached }
+    if let connection, let peer = peers[connection],
+      antiEntropy.holds(peer.node, author: author, sequence: target.sequence)
+    {
+      return .awaited
+    }
+    // What the allowance has no room for would not come by asking again. The owner is told of that instead.
+    return feed == nil && !newKeys.hasRoomForKey ? .reached : .lost
   }
 }

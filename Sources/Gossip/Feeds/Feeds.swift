@@ -337,8 +337,7 @@ public struct Feeds: Sendable {
 
   /// How `entry`, whose signature has been verified, fits these feeds.
   public func admission(of entry: SignedEntry, role: EntryRole = .plain, now: Timestamp) -> Admission {
-    let feed = byAuthor[entry.author] ?? Feed(network: network, limits: limits)
-    return feed.admission(of: entry, role: role, now: now, limits: limits)
+    feedOrEmpty(of: entry.author).admission(of: entry, role: role, now: now, limits: limits)
   }
 
   /// Appends an entry whose ``admission(of:role:now:)`` is `.next`.
@@ -356,7 +355,7 @@ public struct Feeds: Sendable {
   ///   before it.
   public mutating func jump(to entry: SignedEntry, role: EntryRole) -> Bool {
     guard case .checkpointStart(let rateLeft, let isLast) = role, canJump(to: entry, role: role) else { return false }
-    var feed = byAuthor[entry.author] ?? Feed(network: network, limits: limits)
+    var feed = feedOrEmpty(of: entry.author)
     // A checkpoint can have any sequence up to 2^53, so many of them could overflow the sums.
     entryCount &+= Int64(entry.sequence - feed.head.sequence)
     prunedCount &+= Int64(entry.sequence - 1 - feed.base)
@@ -369,7 +368,7 @@ public struct Feeds: Sendable {
   /// Whether ``jump(to:role:)`` would.
   func canJump(to entry: SignedEntry, role: EntryRole) -> Bool {
     guard case .checkpointStart = role else { return false }
-    let feed = byAuthor[entry.author] ?? Feed(network: network, limits: limits)
+    let feed = feedOrEmpty(of: entry.author)
     return entry.sequence > feed.head.sequence + 1 && entry.time >= feed.head.time && !feed.isClosed
       && !feed.isFrozen(at: entry.sequence)
   }
@@ -383,7 +382,7 @@ public struct Feeds: Sendable {
 
   /// What is left of an author's rate before an entry at `time`, in thousandths of an entry.
   public func rateLeft(of author: NodeID, at time: Timestamp) -> Int64 {
-    (byAuthor[author] ?? Feed(network: network, limits: limits)).rateLeft(at: time, limits: limits)
+    feedOrEmpty(of: author).rateLeft(at: time, limits: limits)
   }
 
   /// The first moment at which `author` may publish its next entry without breaking its rate.
@@ -393,7 +392,7 @@ public struct Feeds: Sendable {
   ///
   /// - Returns: whether that is earlier than what was known to be void.
   public mutating func freeze(_ author: NodeID, from sequence: UInt64) -> Bool {
-    var feed = byAuthor[author] ?? Feed(network: network, limits: limits)
+    var feed = feedOrEmpty(of: author)
     if feed.isFrozen(at: sequence) { return false }
     if feed.frozenFrom == nil { frozenCount += 1 }
     feed.frozenFrom = sequence
@@ -434,6 +433,8 @@ public struct Feeds: Sendable {
     if feed.frozenFrom != nil { frozenCount -= 1 }
     if newAuthors.remove(author) == nil { removedAuthors.insert(author) }
   }
+
+  private func feedOrEmpty(of author: NodeID) -> Feed { byAuthor[author] ?? Feed(network: network, limits: limits) }
 
   private mutating func set(_ feed: Feed, of author: NodeID) {
     if byAuthor.updateValue(feed, forKey: author) == nil { noteAdded(author) }

@@ -66,15 +66,12 @@ struct Intake: Sendable {
   /// Notes an entry that came in; false when the same bytes with the same signature are already being verified.
   mutating func begin(_ entry: SignedEntry, from peer: NodeID, fetch: UInt64?) -> Bool {
     let key = Key(id: entry.id, signature: entry.signature)
+    if let fetch { verifyingByFetch[fetch, default: 0] += 1 }
     if let known = inFlight[key] {
       if known.sources.count < GossipParameters.Arrivals.maximumSources { inFlight[key]?.sources.append(peer) }
-      if let fetch {
-        inFlight[key]?.fetches.append(fetch)
-        verifyingByFetch[fetch, default: 0] += 1
-      }
+      if let fetch { inFlight[key]?.fetches.append(fetch) }
       return false
     }
-    if let fetch { verifyingByFetch[fetch, default: 0] += 1 }
     inFlight[key] = InFlight(
       author: entry.author, sequence: entry.sequence, sources: [peer], fetches: fetch.map { [$0] } ?? [])
     add(entry.author, entry.sequence)

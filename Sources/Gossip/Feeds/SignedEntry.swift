@@ -62,7 +62,7 @@ public struct SignedEntry: Sendable {
   public init(bytes: [UInt8], signature: [UInt8], maximumBytes: Int) throws(EntryError) {
     guard bytes.count <= maximumBytes else { throw .tooLong(byteCount: bytes.count, maximum: maximumBytes) }
     guard let signature = Signature(bytes: signature) else { throw .signatureLength(signature.count) }
-    guard let header = Header(canonical: bytes) else { throw Self.fault(in: bytes) }
+    guard let header = Header.read(canonical: bytes) else { throw Self.fault(in: bytes) }
     storage = Storage(bytes: bytes, signature: signature, header: header)
   }
 
@@ -76,8 +76,8 @@ public struct SignedEntry: Sendable {
     let payloadStart: Int
 
     /// Reads a header; nil when the bytes are not an entry's. ``SignedEntry/fault(in:)`` finds out why.
-    init?(canonical bytes: [UInt8]) {
-      let header = bytes.withUnsafeBytes { bytes -> Header? in
+    static func read(canonical bytes: [UInt8]) -> Header? {
+      bytes.withUnsafeBytes { bytes -> Header? in
         var reader = CanonicalReader(bytes)
         let author = NodeID(bytes: reader.bytes(1))
         let sequence = reader.uint64(2)
@@ -91,16 +91,6 @@ public struct SignedEntry: Sendable {
           author: author, sequence: sequence, previous: previous, time: time,
           payloadStart: bytes.count - payload.count)
       }
-      guard let header else { return nil }
-      self = header
-    }
-
-    init(author: NodeID, sequence: UInt64, previous: EntryID, time: Timestamp, payloadStart: Int) {
-      self.author = author
-      self.sequence = sequence
-      self.previous = previous
-      self.time = time
-      self.payloadStart = payloadStart
     }
   }
 

@@ -139,9 +139,10 @@ struct FraudProofs: Sendable {
       throw Misbehaviour("an invalid piece of a proof of fraud")
     }
     guard let bytes = exchanges[connection]?.take(part.index, of: part.count, part.chunk) else { return nil }
-    let proof: FraudProof
     do throws(FraudProofError) {
-      proof = try FraudProof(decoding: bytes, maximumEntryBytes: feeds.limits.entryBytes)
+      let proof = try FraudProof(decoding: bytes, maximumEntryBytes: feeds.limits.entryBytes)
+      exchanges[connection]?.received(proof.author)
+      return proof
     } catch {
       guard case .kind(let kind, let author?) = error, kind > 0 else {
         throw Misbehaviour(error.description)
@@ -150,8 +151,6 @@ struct FraudProofs: Sendable {
       ask(on: connection, feeds: feeds, into: &effects)
       return nil
     }
-    exchanges[connection]?.received(proof.author)
-    return proof
   }
 
   /// The node ids in `bytes`; nil when there are none, too many, or bytes are left over.

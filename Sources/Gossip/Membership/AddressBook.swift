@@ -282,7 +282,7 @@ struct AddressBook: Sendable {
         return
       }
     }
-    if !record.isBootstrap || new[record.bucket].contains(address) { new.remove(address, from: record.bucket) }
+    new.remove(address, from: record.bucket)
     tried.insert(address, into: bucket)
     records[address]?.standing = .tried
     records[address]?.bucket = bucket

@@ -77,13 +77,11 @@ extension Membership {
 
   /// How many dials for a purpose are under way and not slow; for probes also the connections that are being measured.
   private func underWay(_ purpose: DialPurpose, now: Timestamp) -> Int {
-    dials.values.reduce(0) { count, dial in
-      let isYoung = now - dial.since < parameters.dialling.slowDialMilliseconds
-      return count + (dial.purpose == purpose && isYoung ? 1 : 0)
+    let young = dials.values.count {
+      $0.purpose == purpose && now - $0.since < parameters.dialling.slowDialMilliseconds
     }
-      + contacts.values.reduce(0) { count, contact in
-        count + (contact.purpose == purpose && contact.phase == .open && purpose == .probe ? 1 : 0)
-      }
+    guard purpose == .probe else { return young }
+    return young + contacts.values.count { $0.purpose == .probe && $0.phase == .open }
   }
 
   /// The next address for a random link: one in the network group to which this node has opened the fewest connections,

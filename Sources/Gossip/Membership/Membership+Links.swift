@@ -72,11 +72,10 @@ extension Membership {
       if kind == .near { near += 1 } else if kind == .random { random += 1 }
     }
     guard near < parameters.views.nearTarget else { return false }
-    return nearRefusals < parameters.nearness.maximumRefusals
-      || near + random < parameters.views.randomTarget + parameters.views.nearTarget
+    return nearRefusals < parameters.nearness.maximumRefusals || near + random < degreeTarget
   }
 
-  func requested(_ kind: LinkKind) -> Int { contacts.values.reduce(0) { $0 + ($1.request == kind ? 1 : 0) } }
+  func requested(_ kind: LinkKind) -> Int { contacts.values.count { $0.request == kind } }
 
   /// Random links that are missing and not under way.
   func missingRandom(now: Timestamp) -> Int {
@@ -120,11 +119,10 @@ extension Membership {
     }
     let claimed = roundTripMilliseconds > 0 ? roundTripMilliseconds : nil
     let roundTrip = contact.roundTripMilliseconds ?? claimed
-    if contact.link == nil || contact.link == .direct {
-      guard makeRoom(for: kind, isUrgent: isUrgent, roundTrip: roundTrip, now: now, into: &actions) else {
-        refuse(node, isUrgent: isUrgent, now: now, into: &actions)
-        return
-      }
+    guard contact.isNeighbour || makeRoom(for: kind, isUrgent: isUrgent, roundTrip: roundTrip, now: now, into: &actions)
+    else {
+      refuse(node, isUrgent: isUrgent, now: now, into: &actions)
+      return
     }
     let count = isUrgent ? parameters.walks.maximumAddresses : parameters.walks.acceptedAddresses
     let addresses = giveAway(count, to: node, isNewcomer: isUrgent, now: now)
@@ -153,11 +151,11 @@ extension Membership {
   ) -> Bool {
     if hasRoomForMember { return true }
     if kind == .direct {
-      let inbound = contacts.values.reduce(0) { $0 + ($1.link == .direct && !$1.isOwnRequest ? 1 : 0) }
+      let inbound = contacts.values.count { $0.link == .direct && !$0.isOwnRequest }
       return inbound < parameters.direct.maximumInbound
     }
     // A node with missing links accepts any; that makes a small network a full mesh.
-    if degree < parameters.views.randomTarget + parameters.views.nearTarget { return true }
+    if degree < degreeTarget { return true }
     if degree < parameters.views.softLimit, kind == .random || count(of: .near) < parameters.views.nearLimit {
       return true
     }
@@ -197,9 +195,7 @@ extension Membership {
       // It was asked over a direct link, which stays.
       contacts[node]?.phase = .linked(.direct)
     } else {
-      if let address = contact.address {
-        book.postpone(address, until: now + jittered(parameters.dialling.refusedMilliseconds))
-      }
+      postpone(contact.address, by: parameters.dialling.refusedMilliseconds, now: now)
       close(node, .refused, addresses: nil, now: now, into: &actions)
     }
     plan(now: now, into: &actions)
@@ -236,9 +232,7 @@ extension Membership {
     _ node: NodeID, _ cause: DisconnectCause, now: Timestamp, into actions: inout [MembershipAction]
   ) {
     let addresses = giveAway(parameters.walks.acceptedAddresses, to: node, isNewcomer: false, now: now)
-    if let address = contacts[node]?.address {
-      book.postpone(address, until: now + jittered(parameters.dialling.refusedMilliseconds))
-    }
+    postpone(contacts[node]?.address, by: parameters.dialling.refusedMilliseconds, now: now)
     close(node, cause, addresses: addresses, now: now, into: &actions)
   }
 

@@ -92,7 +92,7 @@ extension Membership {
   ) {
     guard newcomer.node != own, steps <= parameters.walks.maximumSteps else { return }
     let isKnown = contacts[newcomer.node] != nil
-    let isMissing = missingRandom(now: now) > 0 || degree < parameters.views.randomTarget + parameters.views.nearTarget
+    let isMissing = missingRandom(now: now) > 0 || degree < degreeTarget
     if !isKnown, steps == parameters.walks.passiveSteps || steps == 0 || isMissing {
       hear([newcomer], from: node, now: now)
       if isMissing, book[newcomer.address] != nil { putAtHand(newcomer.address) }
@@ -104,7 +104,7 @@ extension Membership {
   }
 
   /// A random neighbour other than those named.
-  private mutating func nextHop(except nodes: [NodeID]) -> NodeID? {
+  mutating func nextHop(except nodes: [NodeID]) -> NodeID? {
     neighbours.map(\.node).filter { !nodes.contains($0) }.randomElement(using: &generator)
   }
 

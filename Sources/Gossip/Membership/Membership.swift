@@ -96,10 +96,13 @@ struct Membership: Sendable {
   }
 
   /// How many links there are of a kind.
-  func count(of kind: LinkKind) -> Int { contacts.values.reduce(0) { $0 + ($1.link == kind ? 1 : 0) } }
+  func count(of kind: LinkKind) -> Int { contacts.values.count { $0.link == kind } }
 
   /// Links of the overlay.
   var degree: Int { contacts.values.count(where: \.isNeighbour) }
+
+  /// The links of the overlay that this node aims at.
+  var degreeTarget: Int { parameters.views.randomTarget + parameters.views.nearTarget }
 
   /// Whether there is a connection to a node that does not run through a relay.
   func isConnectedDirectly(_ node: NodeID) -> Bool { contacts[node]?.isRelayed == false }
@@ -204,7 +207,7 @@ struct Membership: Sendable {
       let span =
         contact.request == nil
         ? parameters.dialling.firstBackoffMilliseconds : parameters.dialling.refusedMilliseconds
-      book.postpone(address, until: now + jittered(span))
+      postpone(address, by: span, now: now)
       if contact.isNeighbour, !score.isBanned(node, now: now) { lose(address) }
     }
     if contact.isNeighbour, degree == 0 { book.retryBootstrap(by: now + parameters.dialling.firstBackoffMilliseconds) }
@@ -220,7 +223,7 @@ struct Membership: Sendable {
       // It may be another name of an address under which the node is known already.
       if contacts[node]?.address == nil { setAddress(address, of: node) }
     } else if !isConnectedDirectly(node) {
-      book.postpone(address, until: now + jittered(parameters.dialling.firstBackoffMilliseconds))
+      postpone(address, by: parameters.dialling.firstBackoffMilliseconds, now: now)
     }
     passive.removeAll { $0 == address }
   }
@@ -262,9 +265,7 @@ struct Membership: Sendable {
   ) {
     guard let contact = forget(node) else { return }
     score.disconnected(node, now: now)
-    if let address = contact.address {
-      book.postpone(address, until: now + jittered(parameters.dialling.firstBackoffMilliseconds))
-    }
+    postpone(contact.address, by: parameters.dialling.firstBackoffMilliseconds, now: now)
     if let addresses { actions.append(.send(.disconnect(addresses: addresses), to: node)) }
     actions.append(.close(node, cause))
   }
@@ -273,11 +274,14 @@ struct Membership: Sendable {
   mutating func dismiss(
     _ node: NodeID, _ cause: DisconnectCause, now: Timestamp, into actions: inout [MembershipAction]
   ) {
-    if let address = contacts[node]?.address {
-      book.postpone(address, until: now + jittered(parameters.dialling.refusedMilliseconds))
-    }
+    postpone(contacts[node]?.address, by: parameters.dialling.refusedMilliseconds, now: now)
     close(node, cause, addresses: nil, now: now, into: &actions)
     plan(now: now, into: &actions)
+  }
+
+  /// Does not dial an address, if there is one, for between half and all of `span`.
+  mutating func postpone(_ address: PeerAddress?, by span: TimeSpan, now: Timestamp) {
+    if let address { book.postpone(address, until: now + jittered(span)) }
   }
 
   /// Refuses connections with a node for a while, because it sent what no honest node sends.
@@ -320,11 +324,9 @@ struct Membership: Sendable {
   }
 
   private mutating func endUnlinked(now: Timestamp, into actions: inout [MembershipAction]) {
-    for node in contacts.compactMap({ $1.link == nil ? $0 : nil }).sorted() {
-      guard let contact = contacts[node], contact.link == nil else { continue }
-      if now - contact.unlinkedSince >= parameters.views.unlinkedMilliseconds {
-        close(node, .unlinked, addresses: nil, now: now, into: &actions)
-      }
+    let timeout = parameters.views.unlinkedMilliseconds
+    for node in contacts.compactMap({ $1.link == nil && now - $1.unlinkedSince >= timeout ? $0 : nil }).sorted() {
+      close(node, .unlinked, addresses: nil, now: now, into: &actions)
     }
   }
 

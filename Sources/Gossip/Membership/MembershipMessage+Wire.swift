@@ -43,9 +43,7 @@ extension NodeAddress {
     guard wire.count <= walks.maximumAddresses else {
       throw .addressCount(wire.count, maximum: walks.maximumAddresses)
     }
-    var list: [NodeAddress] = []
-    for item in wire { list.append(try NodeAddress(wire: item)) }
-    return list
+    return try wire.map { item throws(MembershipMessageError) in try NodeAddress(wire: item) }
   }
 }
 

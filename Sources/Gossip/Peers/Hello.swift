@@ -3,34 +3,6 @@ import Wire
 
 /// The first message of a peer, checked.
 struct Hello {
-  /// What this node says of itself in its own hello.
-  struct Sender {
-    let agent: String
-    let listenPort: UInt16
-    let advertisedHost: String?
-    let delivery: Delivery
-    let features: PeerFeatures
-    let isUnsure: Bool
-
-    /// - Parameter peerHead: where the peer's feed ends here; nil for a peer that is turned away.
-    func wire(peerHead: Head?) -> WireHello {
-      var hello = WireHello()
-      hello.protocol = GossipCore.protocolVersion
-      hello.agent = agent
-      hello.listenPort = UInt32(listenPort)
-      hello.advertise = advertisedHost ?? ""
-      hello.delivery = delivery.wire
-      if delivery != .unknown { hello.ledgerVersion = GossipCore.ledgerVersion }
-      hello.features = features.rawValue
-      hello.unsure = isUnsure
-      if let head = peerHead {
-        hello.yourSequence = head.sequence
-        if head.sequence > 0 { hello.yourEntry = .init(head.entry.bytes) }
-      }
-      return hello
-    }
-  }
-
   static let minimumLedgerVersion: UInt32 = 8
 
   private let wire: WireHello
@@ -81,6 +53,28 @@ struct Hello {
   /// A peer is believed which port it listens on at the host from which it dials. Another host is believed only after
   /// a dial, or anybody could pose as the nodes there.
   func isAddressBelieved(of peer: Peer) -> Bool { wire.advertise.isEmpty || wire.advertise == peer.address.host }
+}
+
+extension GossipCore {
+  /// What this node says of itself in its own hello.
+  func ownHello(on connection: ConnectionID) -> WireHello {
+    var hello = WireHello()
+    hello.protocol = Self.protocolVersion
+    hello.agent = agent
+    hello.listenPort = isResting ? 0 : UInt32(listenPort)
+    hello.advertise = advertisedHost ?? ""
+    hello.delivery = delivery.wire
+    if delivery != .unknown { hello.ledgerVersion = Self.ledgerVersion }
+    hello.features = offeredFeatures.rawValue
+    hello.unsure = doubt != nil
+    // A restored peer must not take a resting node's word for where its feed ends.
+    // A node that is turned away is not in `peers`, and is not told either.
+    guard !isResting, let peer = peers[connection] else { return hello }
+    let head = feeds.head(of: peer.node)
+    hello.yourSequence = head.sequence
+    if head.sequence > 0 { hello.yourEntry = .init(head.entry.bytes) }
+    return hello
+  }
 }
 
 extension String {

@@ -36,10 +36,9 @@ struct PeerScore: Sendable {
 
   init(_ judging: GossipParameters.Judging) {
     self.judging = judging
-    bans = Exclusions(
-      first: judging.firstBanMilliseconds, longest: judging.longestBanMilliseconds, judging: judging)
+    bans = Exclusions(Backoff(first: judging.firstBanMilliseconds, longest: judging.longestBanMilliseconds), judging)
     pauses = Exclusions(
-      first: judging.firstPauseMilliseconds, longest: judging.longestPauseMilliseconds, judging: judging)
+      Backoff(first: judging.firstPauseMilliseconds, longest: judging.longestPauseMilliseconds), judging)
   }
 
   /// Nodes whose budgets are remembered.
@@ -124,14 +123,12 @@ private struct Exclusions: Sendable {
     var offences: Int
   }
 
-  let first: TimeSpan
-  let longest: TimeSpan
+  let backoff: Backoff
   let judging: GossipParameters.Judging
   private var exclusions: [NodeID: Exclusion] = [:]
 
-  init(first: TimeSpan, longest: TimeSpan, judging: GossipParameters.Judging) {
-    self.first = first
-    self.longest = longest
+  init(_ backoff: Backoff, _ judging: GossipParameters.Judging) {
+    self.backoff = backoff
     self.judging = judging
   }
 
@@ -142,9 +139,8 @@ private struct Exclusions: Sendable {
     if let earlier = exclusions[node], now - earlier.until < judging.forgivenMilliseconds {
       offences = earlier.offences + 1
     }
-    let span = Backoff(first: first, longest: longest).pause(doubled: offences - 1)
     if exclusions[node] == nil, exclusions.count >= judging.maximumBans { forgetOne() }
-    exclusions[node] = Exclusion(until: now + span, offences: offences)
+    exclusions[node] = Exclusion(until: now + backoff.pause(doubled: offences - 1), offences: offences)
   }
 
   func contains(_ node: NodeID, now: Timestamp) -> Bool { end(of: node).map { $0 > now } ?? false }

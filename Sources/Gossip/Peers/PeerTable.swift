@@ -94,11 +94,9 @@ public struct PeerTable: Sendable {
 
   /// The next moment at which a peer is to be pinged, or has been silent for too long.
   func nextDue(_ keepalive: GossipParameters.Keepalive) -> Timestamp {
-    var next = Timestamp.maximum
-    for peer in byConnection.values {
-      next = min(next, peer.pingDue(keepalive), peer.lastHeard + keepalive.silenceMilliseconds)
+    byConnection.values.reduce(.maximum) {
+      min($0, $1.pingDue(keepalive), $1.lastHeard + keepalive.silenceMilliseconds)
     }
-    return next
   }
 
   mutating func ping(

@@ -28,7 +28,7 @@ final class ConnectionRegistry: Sendable {
     var carriesPlainBytes: Bool { streamNode != nil || isCircuit }
   }
 
-  private struct State {
+  private struct State: Sendable {
     var admission: AdmissionControl
     var streams: StreamLimits
     var entries: [ConnectionID: Entry] = [:]
@@ -87,8 +87,7 @@ final class ConnectionRegistry: Sendable {
   /// - Throws: `shutdown`, `tooManyConnections`, `tooManyConnectionsFromAddress`.
   func admitInbound(_ channel: any Channel) throws(DisconnectReason) -> ConnectionID {
     let group = AddressGroup(channel.remoteAddress)
-    let id = try state.withLock { (state) throws(DisconnectReason) in
-      guard !state.isShutDown else { throw .shutdown }
+    let id = try unlessShutDown { (state) throws(DisconnectReason) in
       try state.admission.admitInbound(from: group)
       return state.add(Entry(group: group, channel: channel))
     }
@@ -100,8 +99,7 @@ final class ConnectionRegistry: Sendable {
   ///
   /// - Throws: `shutdown`, `tooManyConnections`.
   func admitOutbound() throws(DisconnectReason) -> ConnectionID {
-    try state.withLock { (state) throws(DisconnectReason) in
-      guard !state.isShutDown else { throw .shutdown }
+    try unlessShutDown { (state) throws(DisconnectReason) in
       try state.admission.admitOutbound()
       return state.add(Entry(group: nil))
     }
@@ -112,28 +110,21 @@ final class ConnectionRegistry: Sendable {
   /// - Throws: `shutdown`. The caller closes the channel then.
   func attach(_ channel: any Channel, to id: ConnectionID) throws(DisconnectReason) {
     channel.closeFuture.whenComplete { _ in self.release(id) }
-    try state.withLock { (state) throws(DisconnectReason) in
-      guard !state.isShutDown else { throw .shutdown }
-      state.entries[id]?.channel = channel
-    }
+    try unlessShutDown { $0.entries[id]?.channel = channel }
   }
 
   /// Adds the connection that a handshake led to.
   ///
   /// - Throws: `shutdown`.
   func activate(_ connection: Connection) throws(DisconnectReason) {
-    try state.withLock { (state) throws(DisconnectReason) in
-      guard !state.isShutDown else { throw .shutdown }
-      state.entries[connection.id]?.connection = connection
-    }
+    try unlessShutDown { $0.entries[connection.id]?.connection = connection }
   }
 
   /// Makes a connection a stream with `node`, as its handshake has shown it to be.
   ///
   /// - Throws: `shutdown`, `tooManyStreams`, `tooManyStreamsWithNode`. It stays in its handshake then.
   func becomeStream(_ id: ConnectionID, with node: NodeID) throws(DisconnectReason) {
-    try state.withLock { (state) throws(DisconnectReason) in
-      guard !state.isShutDown else { throw .shutdown }
+    try unlessShutDown { (state) throws(DisconnectReason) in
       guard let entry = state.entries[id] else { throw .closedByPeer }
       try state.streams.admit(node)
       state.admission.release(entry.group)
@@ -145,8 +136,7 @@ final class ConnectionRegistry: Sendable {
   ///
   /// - Throws: `shutdown`, `closedByPeer`.
   func becomeCircuit(_ id: ConnectionID) throws(DisconnectReason) {
-    try state.withLock { (state) throws(DisconnectReason) in
-      guard !state.isShutDown else { throw .shutdown }
+    try unlessShutDown { (state) throws(DisconnectReason) in
       guard let entry = state.entries[id], !entry.isCircuit else { throw .closedByPeer }
       state.admission.release(entry.group)
       state.entries[id]?.isCircuit = true
@@ -165,9 +155,15 @@ final class ConnectionRegistry: Sendable {
   ///
   /// - Throws: `shutdown`. The caller closes the channel then.
   func add(listener: any Channel) throws(DisconnectReason) {
+    try unlessShutDown { $0.listeners.append(listener) }
+  }
+
+  private func unlessShutDown<Value: Sendable>(
+    _ step: (inout State) throws(DisconnectReason) -> Value
+  ) throws(DisconnectReason) -> Value {
     try state.withLock { (state) throws(DisconnectReason) in
       guard !state.isShutDown else { throw .shutdown }
-      state.listeners.append(listener)
+      return try step(&state)
     }
   }
 

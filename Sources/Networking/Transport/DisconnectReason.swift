@@ -88,6 +88,12 @@ extension DisconnectReason {
   }
 }
 
+extension EventLoopFuture where Value: Sendable {
+  func valueOrDisconnectReason() async throws(DisconnectReason) -> Value {
+    do { return try await get() } catch { throw DisconnectReason(error) }
+  }
+}
+
 extension DisconnectReason: CustomStringConvertible {
   public var description: String {
     switch self {

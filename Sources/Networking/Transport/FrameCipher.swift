@@ -37,6 +37,12 @@ struct FrameCipher: ~Copyable {
     return frames
   }
 
+  /// Takes the next frame from `decoder` and opens it; nil when it is not complete yet.
+  mutating func nextMessage(from decoder: inout FrameDecoder) throws(DisconnectReason) -> ByteBuffer? {
+    guard let body = try decoder.next() else { return nil }
+    do { return try open(body) } catch { throw .sessionFailed(error) }
+  }
+
   /// The message in a frame's body.
   ///
   /// It is decrypted in memory of its own: a message that the upper layer keeps does not keep a whole read alive, so

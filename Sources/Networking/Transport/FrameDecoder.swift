@@ -18,6 +18,9 @@ package struct FrameDecoder {
   /// How many bytes have arrived and not been taken.
   package var heldByteCount: Int { buffer.readableBytes }
 
+  /// Why the connection has ended, if the peer's stream ends now.
+  var endOfStream: DisconnectReason { heldByteCount > 0 ? .truncatedFrame(byteCount: heldByteCount) : .closedByPeer }
+
   /// Adds bytes that arrived.
   package mutating func append(_ chunk: consuming ByteBuffer) {
     guard buffer.readableBytes > 0 else {

@@ -89,8 +89,7 @@ final class HandshakeHandler: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   func channelInactive(context: ChannelHandlerContext) {
-    fail(
-      decoder.heldByteCount > 0 ? .truncatedFrame(byteCount: decoder.heldByteCount) : .closedByPeer, context: context)
+    fail(decoder.endOfStream, context: context)
     context.fireChannelInactive()
   }
 

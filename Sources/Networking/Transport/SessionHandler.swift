@@ -117,14 +117,12 @@ final class SessionHandler: ChannelDuplexHandler {
   func channelInactive(context: ChannelHandlerContext) {
     // What arrived before the end is delivered now even beyond the window, since nothing is delivered later.
     deliverFrames(evenIfPaused: true)
-    let heldByteCount = hasLostTail ? 0 : decoder.heldByteCount
+    let streamEnd = hasLostTail ? .closedByPeer : decoder.endOfStream
     state = .ended
     timer?.cancel()
     congestionTimer?.cancel()
     decoder.removeAll()
-    let ending =
-      connection.didEnd() ?? reason
-      ?? (heldByteCount > 0 ? .truncatedFrame(byteCount: heldByteCount) : .closedByPeer)
+    let ending = connection.didEnd() ?? reason ?? streamEnd
     services.log.record(at: context.eventLoop.now, "disconnected", connection, reason: ending)
     // Before the delegate hears of it, so that it may dial again at the limit.
     services.registry.release(connection.id)
@@ -220,8 +218,9 @@ extension SessionHandler {
     guard let context else { return }
     do throws(DisconnectReason) {
       var frameCount = 0
-      while state == .open, connection.isOpen, evenIfPaused || !connection.isPaused, let body = try decoder.next() {
-        let message = try open(body)
+      while state == .open, connection.isOpen, evenIfPaused || !connection.isPaused,
+        let message = try cipher.nextMessage(from: &decoder)
+      {
         frameCount += 1
         connection.willDeliver(byteCount: message.readableBytes)
         services.delegate.received(message, from: connection)
@@ -229,14 +228,6 @@ extension SessionHandler {
       if frameCount > 0 { lastFrameTime = context.eventLoop.now }
     } catch {
       end(error)
-    }
-  }
-
-  private func open(_ body: ByteBuffer) throws(DisconnectReason) -> ByteBuffer {
-    do throws(NoiseError) {
-      return try cipher.open(body)
-    } catch {
-      throw .sessionFailed(error)
     }
   }
 

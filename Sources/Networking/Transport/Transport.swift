@@ -19,7 +19,7 @@ public final class Transport: Sendable {
   private static let backlog: Int32 = 1024
 
   let services: TransportServices
-  let eventLoopGroup: any EventLoopGroup
+  private let eventLoopGroup: any EventLoopGroup
   private let logger: Logger
 
   /// A transport without connections.
@@ -100,21 +100,19 @@ public final class Transport: Sendable {
   public func dial(
     host: String, port: Int, expecting expectedPeer: NodeID? = nil
   ) async throws(TransportError) -> Connection {
-    let services = services
-    return try await connect(host: host, port: port, on: eventLoopGroup) { id, completion in
-      HandshakeHandler(
-        id: id, direction: .outbound, expectedPeer: expectedPeer, services: services, goal: .peer(completion))
-    }.result
+    try await connect(host: host, port: port, expecting: expectedPeer, goal: HandshakeGoal.peer).result
   }
 
   /// Connects to a node and waits for its handshake.
   ///
   /// - Parameters:
   ///   - source: the local address of a punched connection.
-  ///   - makeHandler: makes the handler for the handshake, which tells the promise what it has led to.
+  ///   - eventLoop: runs the connection; nil for any.
+  ///   - goal: what the connection is for, given the promise of the handshake's result.
   func connect<Result: Sendable>(
-    host: String, port: Int, from source: SocketAddress? = nil, on group: any EventLoopGroup,
-    _ makeHandler: @escaping @Sendable (ConnectionID, EventLoopPromise<Result>) -> HandshakeHandler
+    host: String, port: Int, expecting expectedPeer: NodeID?, direction: ConnectionDirection = .outbound,
+    from source: SocketAddress? = nil, on eventLoop: (any EventLoop)? = nil,
+    goal: @escaping @Sendable (EventLoopPromise<Result>) -> HandshakeGoal
   ) async throws(TransportError) -> (result: Result, channel: any Channel) {
     let endpoint = Endpoint(host: host, port: port)
     try Self.check(port, allowed: 1...65_535)
@@ -127,7 +125,7 @@ public final class Transport: Sendable {
     }
     let registry = services.registry
     // Reading starts with the handshake handler, which is added only to the address that answered first.
-    let bootstrap = ClientBootstrap(group: group)
+    let bootstrap = ClientBootstrap(group: eventLoop ?? eventLoopGroup)
       .connectTimeout(source == nil ? services.configuration.dialTimeout : services.configuration.punchTimeout)
       // A punched connection shares its port with the leg to a relay.
       .channelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -145,11 +143,13 @@ public final class Transport: Sendable {
     connecting.whenFailure { _ in registry.release(id) }
     // The other node's handshake deadline is already running. Staying on the event loop meets it even when this task
     // has to wait for a thread.
-    let established = connecting.flatMap { channel in
+    let established = connecting.flatMap { [services] channel in
       let completion = channel.eventLoop.makePromise(of: Result.self)
       do {
         try registry.attach(channel, to: id)
-        try channel.pipeline.syncOperations.addHandler(makeHandler(id, completion))
+        let handler = HandshakeHandler(
+          id: id, direction: direction, expectedPeer: expectedPeer, services: services, goal: goal(completion))
+        try channel.pipeline.syncOperations.addHandler(handler)
         channel.setOption(.autoRead, value: true).whenFailure { _ in channel.close(promise: nil) }
       } catch {
         completion.fail(DisconnectReason(error))
@@ -180,19 +180,14 @@ public final class Transport: Sendable {
 
   private static func accept(_ channel: any Channel, services: TransportServices) throws {
     guard !services.registry.refusesInbound else { return channel.close(promise: nil) }
-    do throws(DisconnectReason) {
+    do {
       let id = try services.registry.admitInbound(channel)
-      let handler = HandshakeHandler(id: id, direction: .inbound, services: services)
-      do {
-        try channel.pipeline.syncOperations.addHandler(handler)
-      } catch {
-        throw DisconnectReason(error)
-      }
+      try channel.pipeline.syncOperations.addHandler(HandshakeHandler(id: id, direction: .inbound, services: services))
     } catch {
+      let reason = DisconnectReason(error)
       let remote = channel.remoteAddress.flatMap(Endpoint.init)
-      services.report(
-        HandshakeFailure(remote: remote, direction: .inbound, reason: error), at: channel.eventLoop.now)
-      throw error
+      services.report(HandshakeFailure(remote: remote, direction: .inbound, reason: reason), at: channel.eventLoop.now)
+      throw reason
     }
   }
 

@@ -92,13 +92,9 @@ public struct TradeTape: Sendable {
 
   /// The trades of a class from `start` up to but not including `end`, by time, then by id. O(n log n) in them.
   public func trades(of gpuClass: String, from start: Timestamp, until end: Timestamp) -> [SettledTrade] {
-    var found: [SettledTrade] = []
-    for minute in span(of: gpuClass, from: start, until: end) {
-      found += minute.trades.filter { start <= $0.time && $0.time < end }.sorted {
-        ($0.time, $0.id) < ($1.time, $1.id)
-      }
+    span(of: gpuClass, from: start, until: end).flatMap { minute in
+      minute.trades.filter { start <= $0.time && $0.time < end }.sorted { ($0.time, $0.id) < ($1.time, $1.id) }
     }
-    return found
   }
 
   /// The last trade of a class, if it was not before `start`. O(minutes without a trade since then) and its minute's trades.

@@ -78,8 +78,7 @@ public final class Cosigned<Statement: CosignedStatement>: Sendable {
     for role in Statement.roles {
       guard let signature = signatures[role] else { continue }
       let domain = Statement.domain(of: role)
-      let key = try? VerifyingKey(node(role))
-      guard let key, key.isValid(signature, over: bytes, domain: domain, network: network) else {
+      guard signature.isValid(over: bytes, by: node(role), domain: domain, network) else {
         throw .signature(role: "\(role)", node(role), purpose: domain)
       }
     }

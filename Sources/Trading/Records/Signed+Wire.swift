@@ -24,8 +24,7 @@ extension Signed where Statement: WireCoded {
 extension Signed {
   /// Verifies the author's signature.
   public func verifySignature(network: NetworkID) throws(DocumentError) {
-    let key = try? VerifyingKey(signer)
-    guard let key, key.isValid(signature, over: bytes, domain: Statement.domain, network: network) else {
+    guard signature.isValid(over: bytes, by: signer, domain: Statement.domain, network) else {
       throw .signature(role: "author", signer, purpose: Statement.domain)
     }
   }

@@ -34,7 +34,6 @@ public struct Handover: Signable {
 extension Signed<Handover> {
   /// Whether the new key's signature is good.
   public func isValid(network: NetworkID) -> Bool {
-    guard let key = try? VerifyingKey(signer) else { return false }
-    return key.isValid(signature, over: bytes, domain: .handover, network: network)
+    signature.isValid(over: bytes, by: signer, domain: .handover, network)
   }
 }

@@ -43,10 +43,10 @@ public struct Receipt: Hashable, Sendable {
     guard acceptance.time <= terms.deadline else {
       throw .afterDeadline(time: acceptance.time, deadline: terms.deadline)
     }
-    guard Self.isValid(takerSignature, over: termsBytes, by: terms.taker, domain: .terms, network) else {
+    guard takerSignature.isValid(over: termsBytes, by: terms.taker, domain: .terms, network) else {
       throw .takerSignature(terms.taker)
     }
-    guard Self.isValid(makerSignature, over: acceptanceBytes, by: terms.maker, domain: .acceptance, network) else {
+    guard makerSignature.isValid(over: acceptanceBytes, by: terms.maker, domain: .acceptance, network) else {
       throw .makerSignature(terms.maker)
     }
     return (terms, acceptance, try verifiedConfirmation(of: terms, network))
@@ -69,16 +69,9 @@ public struct Receipt: Hashable, Sendable {
       throw .otherPurchase(confirmed: decoded.purchase, terms: leg.purchase)
     }
     guard
-      Self.isValid(confirmation.signature, over: confirmation.bytes, by: terms.taker, domain: .confirmation, network)
+      confirmation.signature.isValid(over: confirmation.bytes, by: terms.taker, domain: .confirmation, network)
     else { throw .confirmationSignature(terms.taker) }
     return decoded
-  }
-
-  private static func isValid(
-    _ signature: Signature, over bytes: [UInt8], by node: NodeID, domain: SigningDomain, _ network: NetworkID
-  ) -> Bool {
-    guard let key = try? VerifyingKey(node) else { return false }
-    return key.isValid(signature, over: bytes, domain: domain, network: network)
   }
 }
 

@@ -41,3 +41,11 @@ public struct Signed<Statement: Signable>: Hashable, Sendable {
   @inlinable public var bytes: [UInt8] { raw.bytes }
   @inlinable public var signature: Signature { raw.signature }
 }
+
+extension Signature {
+  /// Whether `node` has made it. False, too, if the node's id is not a usable key.
+  package func isValid(over bytes: [UInt8], by node: NodeID, domain: SigningDomain, _ network: NetworkID) -> Bool {
+    guard let key = try? VerifyingKey(node) else { return false }
+    return key.isValid(self, over: bytes, domain: domain, network: network)
+  }
+}

@@ -86,11 +86,6 @@ public struct RelayAnswer: Hashable, Sendable, WireCoded {
     address = try Field.address(wire.address, "address")
     terms = wire.hasTerms ? try RelayTerms(wire: wire.terms) : nil
     roll = try wire.roll.map { byte throws(DocumentError) in try Field.choice(UInt32(byte), "roll") }
-    guard wire.refusal != 0 else {
-      refusal = nil
-      return
-    }
-    let known: RelayRefusal = try Field.choice(wire.refusal, "refusal")
-    refusal = known
+    refusal = wire.refusal == 0 ? nil : try Field.choice(wire.refusal, "refusal") as RelayRefusal
   }
 }

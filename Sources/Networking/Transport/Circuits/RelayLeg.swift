@@ -37,11 +37,7 @@ public final class RelayLeg: Sendable {
   ///
   /// - Throws: why the connection ended before the message arrived.
   public func receive() async throws(DisconnectReason) -> [UInt8] {
-    do {
-      return try await message.get()
-    } catch {
-      throw DisconnectReason(error)
-    }
+    try await message.valueOrDisconnectReason()
   }
 
   /// Sends this side's message.

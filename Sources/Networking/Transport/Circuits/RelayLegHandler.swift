@@ -56,18 +56,13 @@ final class RelayLegHandler: ChannelInboundHandler, RemovableChannelHandler {
   }
 
   private func readMessage(context: ChannelHandlerContext) {
-    do {
-      guard let body = try decoder.next() else { return }
-      let bytes = [UInt8](buffer: try cipher.open(body))
+    do throws(DisconnectReason) {
+      guard let opened = try cipher.nextMessage(from: &decoder) else { return }
       hasReceived = true
-      guard decoder.heldByteCount == 0 else {
-        return fail(.truncatedFrame(byteCount: decoder.heldByteCount), context: context)
-      }
-      message.succeed(bytes)
-    } catch let error as NoiseError {
-      fail(.sessionFailed(error), context: context)
+      guard decoder.heldByteCount == 0 else { throw .truncatedFrame(byteCount: decoder.heldByteCount) }
+      message.succeed([UInt8](buffer: opened))
     } catch {
-      fail(DisconnectReason(error), context: context)
+      fail(error, context: context)
     }
   }
 

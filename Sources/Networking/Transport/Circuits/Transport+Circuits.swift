@@ -18,11 +18,7 @@ extension Transport {
   public func openRelayLeg(
     host: String, port: Int, expecting node: NodeID?, on eventLoop: (any EventLoop)? = nil
   ) async throws(TransportError) -> RelayLeg {
-    let services = services
-    return try await connect(host: host, port: port, on: eventLoop ?? eventLoopGroup) { id, completion in
-      HandshakeHandler(
-        id: id, direction: .outbound, expectedPeer: node, services: services, goal: .relayLeg(completion))
-    }.result
+    try await connect(host: host, port: port, expecting: node, on: eventLoop, goal: HandshakeGoal.relayLeg).result
   }
 
   // MARK: The ends
@@ -32,14 +28,14 @@ extension Transport {
   public func dial(_ node: NodeID, through leg: RelayLeg) async throws(DisconnectReason) -> Connection {
     let completion = leg.channel.eventLoop.makePromise(of: Connection.self)
     shakeHands(with: node, through: leg, direction: .outbound, goal: .peer(completion), after: nil)
-    return try await Self.result(of: completion)
+    return try await completion.futureResult.valueOrDisconnectReason()
   }
 
   /// Opens a stream through a circuit that a relay has granted. It behaves like a direct one.
   public func openStream(to node: NodeID, through leg: RelayLeg) async throws(DisconnectReason) -> any Channel {
     let completion = leg.channel.eventLoop.makePromise(of: Void.self)
     shakeHands(with: node, through: leg, direction: .outbound, goal: .stream(completion), after: nil)
-    try await Self.result(of: completion)
+    try await completion.futureResult.valueOrDisconnectReason()
     return leg.channel
   }
 
@@ -64,16 +60,6 @@ extension Transport {
         goal?.fail(DisconnectReason(error))
         leg.close()
       }
-    }
-  }
-
-  private static func result<Value: Sendable>(of promise: EventLoopPromise<Value>) async throws(DisconnectReason)
-    -> Value
-  {
-    do {
-      return try await promise.futureResult.get()
-    } catch {
-      throw DisconnectReason(error)
     }
   }
 

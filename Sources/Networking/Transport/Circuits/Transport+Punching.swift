@@ -14,9 +14,9 @@ extension Transport {
     guard let source = leg.channel.localAddress else { throw DisconnectReason.closedByPeer }
     // A name could resolve to any address.
     _ = try SocketAddress(ipAddress: remote.host, port: remote.port)
-    let services = services
-    return try await connect(host: remote.host, port: remote.port, from: source, on: leg.channel.eventLoop) {
-      HandshakeHandler(id: $0, direction: direction, expectedPeer: node, services: services, goal: .stream($1))
-    }.channel
+    return try await connect(
+      host: remote.host, port: remote.port, expecting: node, direction: direction, from: source,
+      on: leg.channel.eventLoop, goal: HandshakeGoal.stream
+    ).channel
   }
 }

@@ -136,8 +136,7 @@ extension StreamHandler {
   /// Delivers all messages that have arrived whole.
   private func deliver(context: ChannelHandlerContext) {
     do throws(DisconnectReason) {
-      while input == .open, let body = try decoder.next() {
-        let message = try open(body)
+      while input == .open, let message = try cipher.nextMessage(from: &decoder) {
         hasDelivered = true
         guard message.readableBytes > 0 else {
           input = .ended
@@ -148,14 +147,6 @@ extension StreamHandler {
       }
     } catch {
       fail(error, context: context)
-    }
-  }
-
-  private func open(_ body: ByteBuffer) throws(DisconnectReason) -> ByteBuffer {
-    do throws(NoiseError) {
-      return try cipher.open(body)
-    } catch {
-      throw .sessionFailed(error)
     }
   }
 
@@ -171,8 +162,7 @@ extension StreamHandler {
   /// The peer's TCP stream has ended, and all of it was delivered.
   private func finishInput(context: ChannelHandlerContext) {
     guard input == .open else { return }
-    let heldByteCount = decoder.heldByteCount
-    fail(heldByteCount > 0 ? .truncatedFrame(byteCount: heldByteCount) : .closedByPeer, context: context)
+    fail(decoder.endOfStream, context: context)
   }
 
   private func fail(_ reason: DisconnectReason, context: ChannelHandlerContext) {

@@ -22,10 +22,7 @@ extension Transport {
   public func openStream(
     host: String, port: Int, expecting expectedPeer: NodeID? = nil, on eventLoop: (any EventLoop)? = nil
   ) async throws(TransportError) -> any Channel {
-    let services = services
-    return try await connect(host: host, port: port, on: eventLoop ?? eventLoopGroup) { id, completion in
-      HandshakeHandler(
-        id: id, direction: .outbound, expectedPeer: expectedPeer, services: services, goal: .stream(completion))
-    }.channel
+    try await connect(host: host, port: port, expecting: expectedPeer, on: eventLoop, goal: HandshakeGoal.stream)
+      .channel
   }
 }
