@@ -15,6 +15,7 @@ extension BookCore {
       gpuClass: taker.isBid ? counter.gpuClass : taker.classes[0])
   }
 
+  /// The best match for a resting order. ``search`` chooses the counter-order.
   mutating func match(_ id: OrderID, _ context: MatchContext) -> Match? {
     guard let index = orders.index(of: id), var taker = taker(index, earliestStart: context.earliestStart) else {
       return nil
@@ -27,7 +28,7 @@ extension BookCore {
     return match(taker, id: id, candidate)
   }
 
-  /// The calendars that offers would have if `pending` were taken of them, by the offers' slots.
+  /// The calendars that offers would have if `pending` were taken of them, by the offers' indices.
   private func plannedCalendars(with pending: [SoldGPUs]) -> [RecordIndex: CapacityCalendar] {
     var planned: [RecordIndex: CapacityCalendar] = [:]
     for piece in pending {

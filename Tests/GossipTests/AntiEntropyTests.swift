@@ -46,12 +46,12 @@ struct AntiEntropyTests {
     claim(1, 50, 10)
     let request = try #require(plan().first)
     #expect(request.peer == node(1))
-    #expect(request.ranges == [AntiEntropy.Range(author: node(50), from: 4, through: 10)])
+    #expect(request.ranges == [FeedRange(author: node(50), from: 4, through: 10)])
     claim(1, 50, 12)
     #expect(plan().isEmpty, "a peer gets one request at a time")
     held[node(50)] = 10
     finish(request)
-    #expect(plan().first?.ranges == [AntiEntropy.Range(author: node(50), from: 11, through: 12)])
+    #expect(plan().first?.ranges == [FeedRange(author: node(50), from: 11, through: 12)])
   }
 
   @Test("an entry that was overtaken is asked for after a while, unless it has come by then")
@@ -65,7 +65,7 @@ struct AntiEntropyTests {
     #expect(antiEntropy.nextDeadline == at(due))
     #expect(plan(at: due - 1).isEmpty)
     held[node(51)] = 2
-    #expect(plan(at: due).flatMap(\.ranges) == [AntiEntropy.Range(author: node(50), from: 1, through: 2)])
+    #expect(plan(at: due).flatMap(\.ranges) == [FeedRange(author: node(50), from: 1, through: 2)])
   }
 
   @Test("several overtaken entries are asked for in the order of their authors")
@@ -284,7 +284,7 @@ struct AntiEntropyTests {
     claim(1, 50, 9)
     #expect(plan(limit: 2).isEmpty)
     antiEntropy.recheck(node(50))
-    #expect(plan(limit: 4).first?.ranges == [AntiEntropy.Range(author: node(50), from: 3, through: 4)])
+    #expect(plan(limit: 4).first?.ranges == [FeedRange(author: node(50), from: 3, through: 4)])
   }
 
   @Test("when entries of a feed are dropped, the claims of the peers are considered again")
@@ -296,6 +296,6 @@ struct AntiEntropyTests {
     held[node(50)] = 4
     #expect(plan().isEmpty)
     antiEntropy.recheck(node(50))
-    #expect(plan().first?.ranges == [AntiEntropy.Range(author: node(50), from: 5, through: 9)])
+    #expect(plan().first?.ranges == [FeedRange(author: node(50), from: 5, through: 9)])
   }
 }

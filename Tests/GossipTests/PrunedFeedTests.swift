@@ -139,7 +139,7 @@ struct PrunedFeedTests {
       driver.core.feeds.append(entries[1], role: Self.start)
       driver.core.prune(author.nodeID, below: 2)
     }
-    let ranges = authors.map { AntiEntropy.Range(author: $0.nodeID, from: 1, through: 2) }
+    let ranges = authors.map { FeedRange(author: $0.nodeID, from: 1, through: 2) }
     let short = ShortRanges(ranges, among: authors.map(\.nodeID).sorted())
     #expect(short.ambiguous.isEmpty)
     var fetch = WireFetch()

@@ -27,7 +27,7 @@ struct ShortRangesTests {
   mutating func roundTrip() throws {
     let authors = authors(10_000)
     let ranges = stride(from: 0, to: 10_000, by: 10).map { index in
-      AntiEntropy.Range(author: authors[index], from: UInt64(1 + index % 120), through: UInt64(1 + index % 120 + 9))
+      FeedRange(author: authors[index], from: UInt64(1 + index % 120), through: UInt64(1 + index % 120 + 9))
     }
     let short = ShortRanges(ranges.shuffled(using: &chance), among: authors)
     #expect(short.ambiguous.count <= GossipParameters.Fetching.maximumAmbiguous)
@@ -43,7 +43,7 @@ struct ShortRangesTests {
     for _ in 0..<60 { authors.append(random(beginning: [1, 2, 3, 4])) }
     let twins = (0..<2).map { _ in random(beginning: [9, 9, 9, 9, 9, 9, 9, 9]) }
     authors = (authors + twins).sorted()
-    let ranges = authors.map { AntiEntropy.Range(author: $0, from: 1, through: 5) }
+    let ranges = authors.map { FeedRange(author: $0, from: 1, through: 5) }
     let short = ShortRanges(ranges, among: authors)
     #expect(short.prefixBits == 40)
     #expect(Set(short.ambiguous.map(\.author)).isSuperset(of: twins))
@@ -54,7 +54,7 @@ struct ShortRangesTests {
   @Test("a prefix that matches no feed or two feeds is not served")
   mutating func unclear() throws {
     let (known, unknown) = (authors(30), random(beginning: [7, 7, 7]))
-    let ranges = (known + [unknown]).map { AntiEntropy.Range(author: $0, from: 2, through: 2) }
+    let ranges = (known + [unknown]).map { FeedRange(author: $0, from: 2, through: 2) }
     let short = ShortRanges(ranges, among: (known + [unknown]).sorted())
     #expect(try resolve(short, known).map(\.author) == known)
     let rivals = [random(beginning: [7, 7, 7]), random(beginning: [7, 7, 7])].sorted()

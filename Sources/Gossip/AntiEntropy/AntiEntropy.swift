@@ -19,16 +19,14 @@ struct AntiEntropy: Sendable {
   struct Request: Sendable, Equatable {
     var peer: NodeID
     var id: UInt64
-    var ranges: [Range]
+    var ranges: [FeedRange]
     /// Whether the peer may skip in all feeds but the whole ones.
     var maySkip = false
   }
 
-  typealias Range = FeedRange
-
   private struct Outstanding: Sendable {
     var peer: NodeID
-    var ranges: [Range]
+    var ranges: [FeedRange]
     var deadline: Timestamp
     /// From when on other peers may be asked for the same ranges; nil once they may.
     var sharedAt: Timestamp?
@@ -143,7 +141,7 @@ struct AntiEntropy: Sendable {
   }
 
   /// Registers a request, which need not come from ``plan(now:horizon:limit:)``.
-  mutating func request(_ peer: NodeID, ranges: [Range], now: Timestamp) -> Request {
+  mutating func request(_ peer: NodeID, ranges: [FeedRange], now: Timestamp) -> Request {
     defer { nextID += 1 }
     let deadline = now + GossipParameters.Fetching.answerMilliseconds
     outstanding[nextID] = Outstanding(peer: peer, ranges: ranges, deadline: deadline, sharedAt: deadline)
@@ -207,7 +205,7 @@ struct AntiEntropy: Sendable {
     }
   }
 
-  private mutating func lower(_ peer: NodeID, below range: Range) {
+  private mutating func lower(_ peer: NodeID, below range: FeedRange) {
     guard let advertised = advertisedHeads[peer]?[range.author] else { return }
     let left = min(advertised, range.from - 1)
     // An advertised head below the peer's own base would keep others from being asked for their later checkpoints.
@@ -235,7 +233,7 @@ struct AntiEntropy: Sendable {
     var busy: [NodeID: Int] = [:]
     for entry in outstanding.values { busy[entry.peer, default: 0] += 1 }
     let free = queues.keys.filter { busy[$0, default: 0] < GossipParameters.Fetching.requestsPerPeer }.sorted()
-    var ranges: [NodeID: [Range]] = [:]
+    var ranges: [NodeID: [FeedRange]] = [:]
     var entries: [NodeID: UInt64] = [:]
     // Peers with fewer unanswered requests come first. Those with equally many take turns, which spreads the work.
     for level in Set(free.map { strikes[$0] ?? 0 }).sorted() {
@@ -267,7 +265,7 @@ struct AntiEntropy: Sendable {
   /// What to ask a peer for next; nil when there is nothing. Amortised O(peers) for each feed in its queue.
   private mutating func next(
     for peer: NodeID, horizon: (NodeID) -> UInt64, limit: (NodeID) -> UInt64
-  ) -> Range? {
+  ) -> FeedRange? {
     while let author = queues[peer]?.popFirst() {
       let (head, last) = (horizon(author), limit(author))
       guard let advertised = advertisedHeads[peer]?[author], min(advertised, last) > head else { continue }
@@ -284,7 +282,7 @@ struct AntiEntropy: Sendable {
       let end = max(last, from)
       let through = min(advertised, end, from - 1 + (isFetched ? 1 : GossipParameters.Arrivals.windowPerFeed))
       if from > head + 1 { jumps[author] = from }
-      return Range(author: author, from: from, through: through)
+      return FeedRange(author: author, from: from, through: through)
     }
     return nil
   }
@@ -318,7 +316,7 @@ struct AntiEntropy: Sendable {
     for peer in advertisedHeads.keys { noteBehind(author, peer: peer) }
   }
 
-  private mutating func end(_ id: UInt64) -> [Range] {
+  private mutating func end(_ id: UInt64) -> [FeedRange] {
     guard let ended = outstanding.removeValue(forKey: id) else { return [] }
     for range in ended.ranges {
       fetching.remove(range.author)

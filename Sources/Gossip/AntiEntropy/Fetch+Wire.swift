@@ -12,7 +12,7 @@ extension AntiEntropy.Request {
     if maySkip {
       fetch.whole = ranges.map(\.author).filter(antiEntropy.needsWhole).map { .init($0.bytes) }
     }
-    let named: [AntiEntropy.Range]
+    let named: [FeedRange]
     if ranges.count >= GossipParameters.Fetching.leastShortRanges {
       // The authors that the peer knows: most likely those of the feeds held here, and those that it has told of.
       let unknown = antiEntropy.authorsAdvertised(by: peer).filter { feeds.feed(of: $0) == nil }

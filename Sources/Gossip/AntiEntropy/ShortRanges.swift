@@ -40,15 +40,15 @@ struct ShortRanges {
   let bytes: [UInt8]
   let prefixBits: UInt32
   /// The ranges whose authors share their prefix with another one; named in full.
-  let ambiguous: [AntiEntropy.Range]
+  let ambiguous: [FeedRange]
 
   /// The short form of ranges with distinct authors.
   ///
   /// - Parameter authors: those of all feeds that are known, ascending. O(ranges × log(authors)).
-  init(_ ranges: [AntiEntropy.Range], among authors: [NodeID], minimumBits: UInt32 = 0) {
+  init(_ ranges: [FeedRange], among authors: [NodeID], minimumBits: UInt32 = 0) {
     let sorted = ranges.sorted { $0.author < $1.author }
     var bits = Self.lengths[0]
-    func isAmbiguous(_ range: AntiEntropy.Range) -> Bool {
+    func isAmbiguous(_ range: FeedRange) -> Bool {
       Self.matches(range.author.word0 >> UInt64(64 - bits), bits, authors).count > 1
     }
     for length in Self.lengths where length >= minimumBits {

@@ -11,12 +11,7 @@ import Wire
 /// Here each pair of neighbours has a ``Cell`` of its own: whether entries that first came from one are pushed to the
 /// other at once. The neighbours report which pushes were duplicates, and ask for entries that were only announced. A
 /// cell turns when the share of such reports in a window is high enough and not at the first one, so that a single late
-/// packet does not break a path.
-///
-/// | a cell is | what its reports say | it turns |
-/// |---|---|---|
-/// | eager | of the last 16 sends or more, 87 % were duplicates | lazy |
-/// | lazy | at least two announcements, and 20 %, were asked for | eager |
+/// packet does not break a path. ``BroadcastParameters`` has the window and the shares.
 ///
 /// Own entries are pushed to all neighbours. An entry is named by the first eight bytes of its id. An author who makes
 /// two entries with one name gains nothing: some nodes hear of the second one only when they compare heads.

@@ -1,7 +1,7 @@
 import Market
 import NodeCrypto
 
-/// Takes in entries, appends them to their feeds and passes them on.
+/// Takes in entries, notices those that prove fraud, appends the others to their feeds and passes them on.
 extension GossipCore {
   mutating func receivedEntries(
     _ read: ReadEntries, from peer: Peer, isPush: Bool, fetch: UInt64?, now: Timestamp,

@@ -10,13 +10,13 @@ struct ForkSearch: Sendable {
   mutating func ranges(
     toCheck positions: [(author: NodeID, sequence: UInt64)], on connection: ConnectionID, feeds: Feeds
   )
-    -> [AntiEntropy.Range]
+    -> [FeedRange]
   {
-    var ranges: [AntiEntropy.Range] = []
+    var ranges: [FeedRange] = []
     for (author, sequence) in positions where ranges.count < GossipParameters.Fetching.maximumRanges {
       if feeds.isFrozen(author, at: sequence) { continue }
       guard suspected[connection, default: []].insert(author).inserted else { continue }
-      ranges.append(AntiEntropy.Range(author: author, from: sequence, through: sequence))
+      ranges.append(FeedRange(author: author, from: sequence, through: sequence))
     }
     return ranges
   }
@@ -35,12 +35,12 @@ struct ForkSearch: Sendable {
   /// are asked for the entries before, each time for twice as many as the last, so that the fork is found in few steps.
   ///
   /// - Parameter before: from where the feed was frozen before this proof.
-  static func earlierRange(_ proof: FraudProof, before: UInt64?) -> AntiEntropy.Range? {
+  static func earlierRange(_ proof: FraudProof, before: UInt64?) -> FeedRange? {
     guard proof.kind == .fork, proof.sequence > 1, proof.entries[0].previous != proof.entries[1].previous else {
       return nil
     }
     let last = proof.sequence - 1
     let span = min(before.map { 2 * ($0 - proof.sequence) } ?? 1, GossipParameters.Arrivals.windowPerFeed)
-    return AntiEntropy.Range(author: proof.author, from: last - min(last, span) + 1, through: last)
+    return FeedRange(author: proof.author, from: last - min(last, span) + 1, through: last)
   }
 }

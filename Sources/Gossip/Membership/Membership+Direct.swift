@@ -29,14 +29,14 @@ struct DirectLinks: Sendable {
     if ways[author] != nil || ways.count < GossipParameters.Addresses.maximumWays { ways[author] = neighbour }
   }
 
+  /// Forgets which neighbour brings the entries of a feed that is no longer held.
   mutating func forgetWay(to author: NodeID) { ways[author] = nil }
 }
 
 extension Membership {
   /// Keeps direct connections to these nodes, and no longer to others. Of too many the first ones count.
   mutating func want(_ nodes: [NodeID], now: Timestamp, into actions: inout [MembershipAction]) {
-    var seen: Set = [own]
-    direct.counterparties = Array(nodes.filter { seen.insert($0).inserted }.prefix(parameters.direct.maximumWanted))
+    direct.counterparties = Array(nodes.distinct().filter { $0 != own }.prefix(parameters.direct.maximumWanted))
     updateWanted(now: now, into: &actions)
   }
 
@@ -60,9 +60,6 @@ extension Membership {
   mutating func noteWay(to author: NodeID, by neighbour: NodeID) {
     if isConnectedDirectly(neighbour) { direct.noteWay(to: author, by: neighbour) }
   }
-
-  /// Forgets which neighbour brings the entries of a feed that is no longer held.
-  mutating func forgetWay(to author: NodeID) { direct.forgetWay(to: author) }
 
   /// Dials or searches for those that are not connected, and ends connections that are no longer wanted; returns when
   /// there is something to do again.
@@ -93,7 +90,7 @@ extension Membership {
   /// it has enough links of the overlay, or needs none.
   private mutating func dropUnwanted(now: Timestamp, into actions: inout [MembershipAction]) -> Timestamp {
     var next = Timestamp.maximum
-    let neededDegree = isResting ? 0 : parameters.views.randomTarget + parameters.views.nearTarget
+    let neededDegree = isResting ? 0 : degreeTarget
     for node in contacts.compactMap({ $1.link == .direct ? $0 : nil }).sorted() {
       guard let contact = contacts[node], contact.link == .direct, contact.isOwnRequest else { continue }
       guard !direct.isWanted(node) else {
@@ -116,7 +113,7 @@ extension Membership {
 
   private mutating func search(for node: NodeID, now: Timestamp, into actions: inout [MembershipAction]) {
     let id = generator.next()
-    let hops = Set([way(to: node, except: own)].compactMap { $0 } + [randomHop(except: own)].compactMap { $0 })
+    let hops = Set([way(to: node, except: own), nextHop(except: [own])].compactMap { $0 })
     guard !hops.isEmpty else { return }
     direct.searches[id] = node
     for hop in hops.sorted() {
@@ -127,10 +124,6 @@ extension Membership {
   private func way(to node: NodeID, except other: NodeID) -> NodeID? {
     guard let way = direct.ways[node], way != other, contacts[way]?.link != nil else { return nil }
     return way
-  }
-
-  private mutating func randomHop(except node: NodeID) -> NodeID? {
-    neighbours.map(\.node).filter { $0 != node }.randomElement(using: &generator)
   }
 
   /// Answers when the address is known, or else passes the question on to the neighbour from which the node's entries
@@ -145,7 +138,7 @@ extension Membership {
       actions.append(.send(.whoisAnswer(id: id, address: answer), to: node))
       return
     }
-    guard steps > 1, let next = way(to: wanted, except: node) ?? randomHop(except: node),
+    guard steps > 1, let next = way(to: wanted, except: node) ?? nextHop(except: [node]),
       returns.note(id, from: node, now: now, walks: parameters.walks)
     else { return }
     actions.append(.send(.whois(id: id, node: wanted, steps: steps - 1), to: next))

@@ -5,10 +5,4 @@ package struct WakingTerms: Hashable, Sendable {
   package let probePath: String
   /// False while a request could not get a replica, because the service lacks its node, money or a machine.
   package let canWake: Bool
-
-  package init(version: Int, probePath: String, canWake: Bool) {
-    self.version = version
-    self.probePath = probePath
-    self.canWake = canWake
-  }
 }

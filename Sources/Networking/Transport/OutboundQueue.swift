@@ -39,7 +39,6 @@ public enum SendOutcome: Hashable, Sendable {
 /// | entry, announcement | shed, when messages of its own and more urgent priorities fill the soft limit |
 /// | bulk | refused, when all messages together fill the soft limit |
 /// | any | ends the connection, when all messages together would exceed the hard limit |
-/// | and as much as the hard limit at all | everything overflows, which ends the connection |
 ///
 /// Less urgent messages do not count, so a peer that catches up over a slow line still gets new entries.
 ///

@@ -1,5 +1,6 @@
 import Files
 import Foundation
+import Market
 import NodeAPI
 import NodeCrypto
 import WorkerProtocol
@@ -71,7 +72,7 @@ package struct LeaseKeys: Sendable {
 
   /// The keys in a file, each once.
   private func keys(in path: String) throws(FileError) -> [SSHPublicKey] {
-    try text(of: path).split(whereSeparator: \.isNewline).compactMap { SSHPublicKey(String($0)) }.uniqued(on: \.key)
+    try text(of: path).split(whereSeparator: \.isNewline).compactMap { SSHPublicKey(String($0)) }.distinct(by: \.key)
   }
 
   private func text(of path: String) throws(FileError) -> String {

@@ -18,12 +18,12 @@ package struct MarketAddresses: Equatable, Sendable {
 
   /// Puts addresses ahead of those that are known.
   package mutating func add(_ addresses: [PeerAddress]) {
-    joined = Array((addresses + joined).uniqued().prefix(Self.maximumJoined))
+    joined = Array((addresses + joined).distinct().prefix(Self.maximumJoined))
   }
 
   /// All bootstrap addresses of the market but this node's own, the most recently learned first.
   package func bootstrap(of genesis: Genesis) -> [PeerAddress] {
-    (joined + genesis.bootstrapAddresses).uniqued().filter { $0 != own }
+    (joined + genesis.bootstrapAddresses).distinct().filter { $0 != own }
   }
 
   /// The invitation to pass on: through this node if it has a public address, or else through the newest known one.

@@ -3,11 +3,6 @@ package struct TeamRoom: Sendable {
   package let limitBytes: Int64
   package var usedBytes: Int64
 
-  package init(limitBytes: Int64, usedBytes: Int64) {
-    self.limitBytes = limitBytes
-    self.usedBytes = usedBytes
-  }
-
   package var freeBytes: Int64 { limitBytes - usedBytes }
 
   /// What a member whose files do not fit has to know.

@@ -75,12 +75,6 @@ public struct MetricBuckets: Hashable, Sendable {
   /// The bounds, ascending; of durations in nanoseconds. The last bucket has none.
   public let bounds: [Int64]
 
-  /// Buckets with the given bounds.
-  public init(unit: Unit, bounds: [Int64]) {
-    self.unit = unit
-    self.bounds = bounds
-  }
-
   /// Durations from 50 microseconds, the time for one signature, to 10 seconds, the longest wait.
   public static let seconds = MetricBuckets(
     unit: .seconds,

@@ -34,6 +34,10 @@ struct Figures: ParsableCommand {
       throw ValidationError("--nodes is \(nodes); allowed: 2 to 20000")
     }
     try (0...20_000).validate(hostile, of: "--hostile")
+    try (1...20_000).validate(bootstrap, of: "--bootstrap")
+    try (0...86_400).validate(warmUp, of: "--warm-up")
+    try (0...86_400).validate(traffic, of: "--traffic")
+    try (1...86_400).validate(seconds, of: "--seconds")
     try (1...1000).validate(rate, of: "--rate")
     try (0...90).validate(kill, of: "--kill")
   }

@@ -42,10 +42,9 @@ extension Sequence<String> {
 
   /// The distinct texts in their order, such as `"a", "b" or "c"`.
   var quotedChoices: String {
-    var seen: Set<String> = []
-    let distinct = filter { seen.insert($0).inserted }
-    var shown = distinct.prefix(Self.maximumChoices).map(\.quoted)
-    if distinct.count > shown.count { shown.append("\(distinct.count - shown.count) more") }
+    let choices = distinct()
+    var shown = choices.prefix(Self.maximumChoices).map(\.quoted)
+    if choices.count > shown.count { shown.append("\(choices.count - shown.count) more") }
     guard let last = shown.popLast() else { return "nothing" }
     return shown.isEmpty ? last : "\(shown.joined(separator: ", ")) or \(last)"
   }

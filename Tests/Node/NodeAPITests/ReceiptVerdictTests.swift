@@ -97,6 +97,18 @@ struct ReceiptVerdictTests {
         == "3 receipts: 3 valid, 2 of them repeated, 0 invalid; 25.20 USD for 12.00 GPU-hours")
   }
 
+  @Test("a valid report of a power event is not counted as an invalid receipt")
+  func shedReport() throws {
+    var verdicts = try ReceiptVerdict.check(file: "[\(try NodeJSON.text(receipt(nonce: 1))),{}]".utf8)
+    #expect(ReceiptSum(verdicts).invalid == 1)
+    verdicts[1].valid = true
+    verdicts[1].shed = ShedReportDocument(
+      format: "p2pnode-shed-v1", network: "", node: "", cause: "file", startMs: .zero, withdrawnGpuSeconds: 0, gpus: [],
+      watts: 0, joules: 0)
+    let sum = ReceiptSum(verdicts)
+    #expect(sum.valid == 1 && sum.invalid == 0)
+  }
+
   @Test(
     "a list is split at its commas, but not at those in texts",
     arguments: [

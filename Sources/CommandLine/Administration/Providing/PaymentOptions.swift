@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import Market
 import NodeFiles
 
 /// The flags of `provide` that say how the owner is paid.
@@ -108,6 +109,6 @@ enum PaymentSetting {
 
   /// The names of the methods that the settings state.
   static func methods(in settings: ProviderNode.Settings) -> [String] {
-    methods.filter { settings[$0.key] != nil }.map(\.value).uniqued()
+    methods.filter { settings[$0.key] != nil }.map(\.value).distinct()
   }
 }

@@ -11,6 +11,15 @@ import WorkerProtocol
 extension ArgumentHelp {
   static var interruptible: ArgumentHelp { "Also accept cheaper hours that the provider can take back after a notice." }
 
+  static var variable: ArgumentHelp {
+    ArgumentHelp(
+      "Set an environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]")
+  }
+
+  static var variableFile: ArgumentHelp {
+    ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file")
+  }
+
   static var maxPrice: ArgumentHelp {
     ArgumentHelp(
       "The maximum hourly price of a machine (default: five times the reference price).", valueName: "amount")
@@ -72,13 +81,8 @@ package struct LaunchOptions: ParsableArguments {
       "A path to download, relative to the working directory (default: outputs, and other new files).",
       valueName: "path"))
   var outputs: [String] = []
-  @Option(
-    name: [.long, .customLong("secret")],
-    help: ArgumentHelp(
-      "Set an environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
-  var env: [String] = []
-  @Option(help: ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file"))
-  var envFile: UserPath?
+  @Option(name: [.long, .customLong("secret")], help: .variable) var env: [String] = []
+  @Option(help: .variableFile) var envFile: UserPath?
   @Option(help: ArgumentHelp("Forward this port of the machine to 127.0.0.1.", valueName: "[local:]port"))
   var serve: [String] = []
 

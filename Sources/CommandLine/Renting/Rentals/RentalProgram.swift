@@ -1,4 +1,5 @@
 import CommandSupport
+import Market
 import NodeAPI
 import NodeFiles
 import TaskFiles
@@ -74,7 +75,7 @@ extension LeaseTool {
     let ports = try words.map { word in
       guard let port = UInt16(word), port > 0 else { throw CommandFailure("--port", is: word, allowed: "1 to 65535") }
       return Int(port)
-    }.uniqued()
+    }.distinct()
     guard ports.count <= maximumPorts else { throw CommandFailure("at most \(maximumPorts) ports can be forwarded") }
     return ports
   }

@@ -62,13 +62,8 @@ struct ServeOptions: ParsableArguments {
   @Option(help: ArgumentHelp("How long your server may take to start (default: 20m).", valueName: "span"))
   var startWithin: String?
   @Option(help: ArgumentHelp("How much time to buy at once (default: 30m).", valueName: "span")) var step: String?
-  @Option(
-    name: [.long, .customLong("secret")],
-    help: ArgumentHelp(
-      "Set an environment variable. Without a value, it is copied from this shell.", valueName: "name[=value]"))
-  var env: [String] = []
-  @Option(help: ArgumentHelp("A file with NAME=VALUE lines. --env takes precedence.", valueName: "file"))
-  var envFile: UserPath?
+  @Option(name: [.long, .customLong("secret")], help: .variable) var env: [String] = []
+  @Option(help: .variableFile) var envFile: UserPath?
   @Flag(help: "Start a task even if it seems to need what no machine here has.") var unchecked = false
   @Flag(help: .interruptible) var interruptible = false
   @Option(help: ArgumentHelp("With --interruptible: how many replicas stay firm (default: 0).", valueName: "count"))

@@ -74,7 +74,7 @@ extension ServicePlan {
       warnings.append(
         "Too few providers have a free machine. The other replicas share a provider if they can, and otherwise wait.")
     }
-    return (warnings + draft.warnings + machines.map(\.plan).flatMap(paymentWarnings)).uniqued()
+    return (warnings + draft.warnings + machines.map(\.plan).flatMap(paymentWarnings)).distinct()
   }
 
   private func lacksFirmFallback(_ plan: PurchasePlan) -> Bool {

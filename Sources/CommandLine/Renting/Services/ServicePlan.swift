@@ -153,7 +153,7 @@ struct ServicePlan {
     }
     let roundTrips = try await client.roundTrips(to: found.plans.map(\.terms.provider))
     let ranked = version.role.ranking(found.plans, roundTrips: roundTrips, taken: [])
-    let best = ranked.uniqued(on: \.terms.provider).prefix(version.scaling.minimum)
+    let best = ranked.distinct(by: \.terms.provider).prefix(version.scaling.minimum)
     guard !best.isEmpty else {
       let nearest = roundTrips.values.min().map { "the nearest provider of such machines is \($0) ms away" }
       throw CommandFailure(nearest ?? "no provider of such machines answers a ping")

@@ -67,8 +67,7 @@ public struct LeaseCore: Sendable {
   /// Tells the worker which images to fetch, those of the earliest leases first.
   private mutating func prefetch(into effects: inout [LeaseEffect]) {
     haveImagesChanged = false
-    var seen: Set<String> = []
-    let needed = inOrder(index.images.keys).compactMap { index.images[$0] }.filter { seen.insert($0).inserted }
+    let needed = inOrder(index.images.keys).compactMap { index.images[$0] }.distinct()
     let images = Array(needed.prefix(Self.maximumPrefetchedImages))
     guard images != prefetched else { return }
     prefetched = images

@@ -1,3 +1,4 @@
+import Market
 import Payments
 
 /// A payee's methods, under the names by which a payer chooses them.
@@ -15,10 +16,7 @@ public struct PaymentChoices: Sendable {
   }
 
   /// The names to offer, each once.
-  public var names: [String] {
-    var seen: Set<String> = []
-    return distinctMethods.map(name(of:)).filter { seen.insert($0).inserted }
-  }
+  public var names: [String] { distinctMethods.map(name(of:)).distinct() }
 
   /// The name that leads back to a method, also together with its rate.
   ///

@@ -89,8 +89,7 @@ struct CounterpartyDialer: Sendable {
   func routes(published: [NodeAddress], connected: [NodeAddress], now: Timestamp) -> [NodeAddress] {
     let publishedNodes = Set(published.map(\.node))
     let shared = connected.filter { publishedNodes.contains($0.node) }
-    var seen: Set<NodeID> = []
-    let relays = (shared + published + connected).filter { seen.insert($0.node).inserted }
+    let relays = (shared + published + connected).distinct(by: \.node)
     func failedAt(_ relay: NodeAddress) -> Timestamp {
       failures[relay.node].flatMap { now - $0 < Self.failureMilliseconds ? $0 : nil } ?? .zero
     }

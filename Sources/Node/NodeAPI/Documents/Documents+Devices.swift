@@ -1,3 +1,5 @@
+import Market
+
 /// The GPUs of a machine: what `devices --json` prints.
 public struct DevicesDocument: Codable, Hashable, Sendable {
   /// The GPUs, source by source.

@@ -1,3 +1,5 @@
+import Market
+
 /// How a buyer would get at a provider's machine, as far as its node knows before it buys.
 public enum DeliveryOutlook: String, Codable, Hashable, Sendable {
   /// The two nodes can connect, and the provider's worker gives a shell.

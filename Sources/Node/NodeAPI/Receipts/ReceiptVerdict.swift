@@ -191,7 +191,7 @@ public struct ReceiptSum: Hashable, Sendable {
   /// The sum of `verdicts`.
   public init(_ verdicts: [ReceiptVerdict]) {
     var trades: Set<String> = []
-    for verdict in verdicts where verdict.invoice == nil && verdict.evidence == nil {
+    for verdict in verdicts where verdict.invoice == nil && verdict.evidence == nil && verdict.shed == nil {
       guard verdict.fraud == nil else {
         frauds += 1
         continue

@@ -36,11 +36,6 @@ public struct RemoteStepRequest: Codable, Hashable, Sendable {
   public var number: Int
   /// The answer to the `request` of the previous step.
   public var answer: String?
-
-  public init(number: Int, answer: String? = nil) {
-    self.number = number
-    self.answer = answer
-  }
 }
 
 /// What a command has done since the previous step.

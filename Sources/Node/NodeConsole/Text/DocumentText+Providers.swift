@@ -1,3 +1,4 @@
+import Market
 import NodeAPI
 
 /// What providers' profiles say about the offers in a book or a quote.

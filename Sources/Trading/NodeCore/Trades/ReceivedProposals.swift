@@ -19,7 +19,7 @@ struct ReceivedProposals: Sendable {
   private var openUntil = Heap<Ending<TradeID>>()
   /// The number of open proposals of each taker.
   private var openByTaker: [NodeID: Int] = [:]
-  /// Whether the takers have changed since ``Duties/takeCounterpartyChange()`` last looked.
+  /// Whether the takers have changed since the trader last looked.
   var hasOtherTakers = true
 
   /// Whether any proposal is open.

@@ -24,7 +24,7 @@ struct SentProposals: Sendable {
   var windows = ProposalWindows()
   /// What is known of the answers, by trade.
   private var waits: [TradeID: Wait] = [:]
-  /// Whether the makers have changed since ``Duties/takeCounterpartyChange()`` last looked.
+  /// Whether the makers have changed since the trader last looked.
   var hasOtherMakers = true
 
   /// The number of undecided proposals.

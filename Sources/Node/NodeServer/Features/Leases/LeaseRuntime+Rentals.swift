@@ -1,6 +1,7 @@
 import Accounts
 import Coordination
 import Leases
+import Market
 import NodeAPI
 import NodeCrypto
 import Purchasing
@@ -22,9 +23,7 @@ extension LeaseRuntime {
 
   /// One document for each rental that these leases belong to.
   func rentalDocuments(of leases: some Sequence<Sale>) -> [RentalDocument] {
-    var seen: Set<TradeID> = []
-    let firsts = leases.map { ledger.core.sales(inRentalOf: $0)[0] }.filter { seen.insert($0.trade).inserted }
-    return firsts.map(rentalDocument)
+    leases.map { ledger.core.sales(inRentalOf: $0)[0] }.distinct(by: \.trade).map(rentalDocument)
   }
 
   /// The leases that ending or changing a rental under a lease's name affects.

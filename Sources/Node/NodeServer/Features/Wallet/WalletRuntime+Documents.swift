@@ -28,10 +28,7 @@ nonisolated extension WalletRuntime: NoticeSource {
   private func notices(_ accounts: AccountCore) -> [Notice] {
     var notices: [Notice] = []
     if let view {
-      var seen: Set<Notice.Key> = []
-      notices = view.problems.map { text(view, about: $0.wallet).notice($0.problem) }.filter {
-        seen.insert($0.key).inserted
-      }
+      notices = view.problems.map { text(view, about: $0.wallet).notice($0.problem) }.distinct(by: \.key)
     }
     let unattended = accounts.unattendedMicros
     guard unattended > 0 else { return notices }
