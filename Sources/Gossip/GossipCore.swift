@@ -114,15 +114,8 @@ public struct GossipCore: Sendable {
   /// The connected peers, ascending by node.
   public var connectedPeers: [Peer] { peers.sorted }
 
-  /// Whether every connected peer has told what it knows of this node's own feed, and nothing of it is missing here.
-  ///
-  /// A direct link counts as well as one of the overlay: after a crash with open trades the counterparties may be the
-  /// only peers.
-  public func hasRecoveredOwnFeed(now: Timestamp) -> Bool {
-    hasEveryAnswer && ownFeedAwaitedUntil ?? .zero <= now
-  }
-
-  /// Whether there is a link, and every connected peer has told what it knows of this node's own feed.
+  /// Whether there is a link, and every connected peer has told what it knows of this node's own feed. A direct link
+  /// counts too: after a crash with open trades, the counterparties may be the only peers.
   public var hasEveryAnswer: Bool {
     let peers = connectedPeers
     return peers.contains { $0.link != nil } && peers.allSatisfy(\.hasGreeted)

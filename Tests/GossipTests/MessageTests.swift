@@ -367,3 +367,10 @@ extension [GossipEffect] {
     sent.compactMap { if case .compare(let message)? = $0.message.message { ($0.connection, message) } else { nil } }
   }
 }
+
+extension GossipCore {
+  /// Whether every peer has told what it knows of this node's own feed, and nothing of it is missing here.
+  fileprivate func hasRecoveredOwnFeed(now: Timestamp) -> Bool {
+    hasEveryAnswer && ownFeedAwaitedUntil ?? .zero <= now
+  }
+}

@@ -44,9 +44,6 @@ public struct ChangeLog: Hashable, Sendable {
 
 /// Reporting what has changed.
 extension NodeCore {
-  /// Whether changes are noted for ``takeChanges()``.
-  public var notesChanges: Bool { exchange.log != nil }
-
   /// What has changed since the last call, or since changes are noted.
   public mutating func takeChanges() -> ChangeLog { trader.takeChanges() }
 }

@@ -82,8 +82,8 @@ test("an event changes a rental in the page or joins two, and text from others s
     const preparing = lease("52c1", { state: "preparing", start_ms: start, end_ms: end });
     send(rental(preparing));
     holds(!(await drawn()).includes("p2pnode ssh lease-52c1"), "the line is shown before the machine is ready");
-    holds((await drawn()).includes("Machineunknown"), "a lease without a profile is not shown as unknown");
-    const machine = { gpus: 4, millicores: 32_000, images: [], measured: ["cores"] };
+    holds((await drawn()).includes("Machinenot stated"), "a lease without a profile does not say so");
+    const machine = { gpus: 4, millicores: 32_000, images: [], measured: ["cores"], text: "32 cores (measured)" };
     send(rental({ ...preparing, state: "ready", machine }));
     holds((await drawn()).includes("32 cores (measured)"), "the machine is missing");
     holds((await drawn()).includes("p2pnode ssh lease-52c1"), "the line is missing");

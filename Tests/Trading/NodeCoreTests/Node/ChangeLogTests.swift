@@ -1,11 +1,12 @@
 import Gossip
 import Market
-import NodeCore
 import NodeCrypto
 import OrderBook
 import Settlement
 import Simulator
 import Testing
+
+@testable import NodeCore
 
 @Suite("the log of changes")
 struct ChangeLogTests {
@@ -95,7 +96,7 @@ struct ChangeLogTests {
     for entry in entries { _ = core.restore(entry) }
     let log = core.takeChanges()
     #expect(log.isLost && log.orders.isEmpty && !log.isEmpty)
-    #expect(core.takeChanges().isEmpty && core.notesChanges)
+    #expect(core.takeChanges().isEmpty && core.exchange.log != nil)
   }
 
   @Test("an order of the own feed is noted, and named before the entry that places it is handed to the disk")
