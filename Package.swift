@@ -352,6 +352,12 @@ let topLevelTests: [Target] = [
   .target(name: "TestFiles", path: "Tests/TestFiles"),
   .target(name: "TestLength", path: "Tests/TestLength"),
   .target(name: "TestIdentifiers", dependencies: ["NodeCrypto", "Wire"], path: "Tests/TestIdentifiers"),
+  .testTarget(
+    name: "P2PNodeTests",
+    dependencies: [
+      "ClientFixtures", "CommandSupport", "Commands", "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto",
+      "P2PNode", "Renting", "SampleDocuments", "TestFiles", "TestIdentifiers",
+    ]),
   .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
   // The plain reference that the order book is checked against, and a program that does it at length.
   .target(name: "BookChecking", dependencies: ["Market", "NodeCrypto", "OrderBook"], path: "Tests/BookChecking"),
@@ -411,6 +417,7 @@ let topLevelTests: [Target] = [
 let tradingTests = testGroup(
   "Trading",
   [
+    .testTarget(name: "PriceFilesTests", dependencies: ["Market", "NodeAPI", "PriceFiles", "Standing", "TestFiles"]),
     .testTarget(name: "MarketTests", dependencies: ["Market", "NodeCrypto", "TestFiles"]),
     .testTarget(name: "MarketDataTests", dependencies: ["Market", "MarketData", "NodeCrypto"]),
     .testTarget(name: "SettlementTests", dependencies: ["Market", "NodeCrypto", "Settlement", "Wire"]),
@@ -424,8 +431,7 @@ let tradingTests = testGroup(
     .testTarget(
       name: "StandingTests",
       dependencies: [
-        "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "PriceFiles", "Standing", "TestFiles",
-        "WorkerProtocol",
+        "Market", "MarketData", "MarketFiles", "NodeAPI", "NodeCrypto", "Standing", "TestFiles", "WorkerProtocol",
       ]),
   ])
 
@@ -472,6 +478,19 @@ let moneyTests = testGroup(
 let machinesTests = testGroup(
   "Machines",
   [
+    .testTarget(name: "ProxyFixtures", dependencies: ["NIOCore", "NIOPosix", "ServiceProxy", "Serving"]),
+    .testTarget(
+      name: "ServiceProxyTests",
+      dependencies: ["NIOCore", "NIOPosix", "ProxyFixtures", "ServiceProxy", "Serving", "TestFiles"]),
+    .testTarget(
+      name: "TaskFilesTests",
+      dependencies: [
+        "ClientFixtures", "CommandSupport", "Jobs", "Market", "NodeAPI", "NodeConsole", "P2PNode", "Programs",
+        "Purchasing", "Renting", "SampleDocuments", "TaskFiles", "TestFiles", "WorkerProtocol",
+      ]),
+    .testTarget(
+      name: "WorkerCoreTests", dependencies: ["Market", "Worker", "WorkerCore", "WorkerFixtures", "WorkerProtocol"]),
+    .testTarget(name: "WorkerFixtures", dependencies: ["Market", "Worker", "WorkerCore", "WorkerProtocol"]),
     .testTarget(name: "GPUChecksTests", dependencies: ["GPUChecks", "Market"]),
     .testTarget(
       name: "PurchasingTests",
@@ -498,14 +517,13 @@ let machinesTests = testGroup(
     .testTarget(
       name: "ServingTests",
       dependencies: [
-        "Jobs", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeCrypto", "ServiceProxy", "Serving", "TestFiles",
-        "TestIdentifiers",
+        "Jobs", "Market", "NodeAPI", "NodeCrypto", "ProxyFixtures", "ServiceProxy", "Serving", "TestIdentifiers",
       ]),
     .testTarget(
       name: "WorkerTests",
       dependencies: [
         "Files", "GPUChecks", "Hardware", "Market", "NodeAPI", "NodeProcesses", "Programs", "TestFiles", "TestLength",
-        "Worker", "WorkerCore", "WorkerProtocol",
+        "Worker", "WorkerCore", "WorkerFixtures", "WorkerProtocol",
       ],
       exclude: ["Client"]),
   ])
@@ -514,35 +532,66 @@ let nodeTests = testGroup(
   "Node",
   [
     .testTarget(
+      name: "APIFixtures",
+      dependencies: [
+        "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "TestFiles", "TestIdentifiers",
+        "WorkerProtocol",
+      ]),
+    .testTarget(
+      name: "ClientFixtures",
+      dependencies: [
+        "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCrypto", "Purchasing", "SampleDocuments",
+        "TestIdentifiers", "WorkerProtocol",
+      ]),
+    .testTarget(
+      name: "CoordinationTests", dependencies: ["Coordination", "Market", "NodeAPI", "NodeCrypto", "TestIdentifiers"]),
+    .testTarget(
+      name: "NodeClientTests",
+      dependencies: ["ClientFixtures", "Market", "NIOCore", "NIOHTTP1", "NodeAPI", "NodeClient", "TestFiles"]),
+    .testTarget(
+      name: "NodeConsoleTests",
+      dependencies: [
+        "APIFixtures", "Market", "NodeAPI", "NodeConsole", "NodeCrypto", "TestIdentifiers", "WorkerProtocol",
+      ]),
+    .testTarget(name: "NodeFilesTests", dependencies: ["Jobs", "NodeFiles", "Renting", "TestFiles"]),
+    .testTarget(name: "NodeMetricsTests", dependencies: ["Metrics", "NodeMetrics"]),
+    .testTarget(
       name: "DashboardTests", dependencies: ["Dashboard", "TestFiles"], exclude: ["Browser", "Modules"]),
     .testTarget(
       name: "NodeAPITests",
       dependencies: [
-        "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "Settlement", "TestFiles", "TestIdentifiers",
+        "APIFixtures", "Market", "NodeAPI", "NodeConsole", "NodeCrypto", "Settlement", "TestFiles", "TestIdentifiers",
         "WorkerProtocol",
       ]),
     .testTarget(
       name: "NodeServerTests",
       dependencies: [
         "Accounts", "Claims", "Coordination", "Files", "Gossip", "HTTPTypes", "Hummingbird", "Invoicing", "Leases",
-        "Logging", "Market", "Metrics", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto",
-        "NodeFiles", "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing",
-        "Records", "Relaying", "Settlement", "Store", "TestFiles", "TestIdentifiers", "Transport", "WorkerProtocol",
+        "Logging", "Market", "NIOCore", "NIOPosix", "NodeAPI", "NodeClient", "NodeCore", "NodeCrypto", "NodeFiles",
+        "NodeMetrics", "NodeServer", "Payments", "Profiles", "Proofs", "ProviderTerms", "Purchasing", "Records",
+        "Relaying", "Settlement", "Store", "TestFiles", "TestIdentifiers", "Transport", "WorkerProtocol",
       ]),
-    .testTarget(name: "StoreTests", dependencies: ["Files", "GRDB", "Market", "MarketData", "NodeCrypto", "Store"]),
+    .testTarget(
+      name: "StoreTests", dependencies: ["Files", "GRDB", "Market", "MarketData", "NodeCrypto", "Store", "TestFiles"]),
   ])
 
 let commandLineTests = testGroup(
   "CommandLine",
   [
+    .testTarget(name: "AdministrationTests", dependencies: ["Administration", "P2PNode"]),
     .testTarget(
-      name: "ConsoleTests",
+      name: "CommandsTests",
       dependencies: [
-        "Administration", "ArgumentParser", "CommandSupport", "Commands", "Files", "Jobs", "Market", "NIOCore",
-        "NIOHTTP1", "NIOPosix", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode",
-        "Programs", "Purchasing", "Renting", "SampleDocuments", "TaskFiles", "TestFiles", "TestIdentifiers",
-        "WorkerProtocol", "Workspaces",
-      ])
+        "ClientFixtures", "CommandSupport", "Commands", "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto",
+        "NodeFiles", "P2PNode", "SampleDocuments", "TestFiles", "TestIdentifiers",
+      ]),
+    .testTarget(
+      name: "RentingTests",
+      dependencies: [
+        "ArgumentParser", "ClientFixtures", "CommandSupport", "Commands", "Files", "Jobs", "Market", "NodeAPI",
+        "NodeClient", "NodeConsole", "NodeCrypto", "NodeFiles", "P2PNode", "Programs", "Purchasing", "Renting",
+        "SampleDocuments", "TaskFiles", "TestFiles", "TestIdentifiers", "WorkerProtocol", "Workspaces",
+      ]),
   ])
 
 let simulationTests = testGroup(
@@ -558,7 +607,8 @@ let simulationTests = testGroup(
 let systemTests = testGroup(
   "System",
   [
-    .testTarget(name: "ProgramsTests", dependencies: ["Files", "Programs"])
+    .testTarget(name: "FilesTests", dependencies: ["Files", "TestFiles"]),
+    .testTarget(name: "ProgramsTests", dependencies: ["Programs"]),
   ])
 
 let tests = [

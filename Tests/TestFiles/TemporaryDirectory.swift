@@ -28,3 +28,11 @@ package final class TemporaryDirectory: Sendable {
     return (attributes[.posixPermissions] as? NSNumber)?.intValue ?? 0
   }
 }
+
+/// Calls `body` with the path of a new directory, which is removed afterwards.
+package func inTemporaryDirectory(_ body: (String) throws -> Void) throws {
+  let url = FileManager.default.temporaryDirectory.appendingPathComponent("p2pnode-\(UUID().uuidString)")
+  try FileManager.default.createDirectory(at: url, withIntermediateDirectories: false)
+  defer { try? FileManager.default.removeItem(at: url) }
+  try body(url.path)
+}

@@ -35,7 +35,7 @@ package struct SearchCore: Sendable {
     case share
     /// The other offers that were read.
     case rest
-    /// The best offers, whoever owns them. A provider may be back; if not, its plan says what is wrong.
+    /// The best offers, including those of absent providers. If one has not returned, its plan says what is wrong.
     case absentProviders
   }
 

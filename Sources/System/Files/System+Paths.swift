@@ -22,6 +22,6 @@ extension FileDescriptor {
     }
   }
 
-  /// Closes it. Whoever cares about what was written has synced it before.
+  /// Closes it and ignores errors. A caller that needs its writes to last must sync first.
   package func release() { try? close() }
 }

@@ -1,6 +1,6 @@
 /// A property wrapper whose field may be missing from a document. Synthesized coding allows that only for optionals.
 public protocol OmissibleField: Codable {
-  /// What stands in the document.
+  /// The type of the value in the document.
   associatedtype Coded: Codable
 
   /// Nil leaves the field out.

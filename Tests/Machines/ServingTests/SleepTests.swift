@@ -2,6 +2,7 @@ import Market
 import ServiceProxy
 import Testing
 
+@testable import ProxyFixtures
 @testable import Serving
 
 @Suite("A service that sleeps", .timeLimit(.minutes(2)))

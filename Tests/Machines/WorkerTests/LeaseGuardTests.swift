@@ -7,6 +7,7 @@ import WorkerCore
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerFixtures
 
 extension LeaseTests {
   @Suite("The guards around a lease")

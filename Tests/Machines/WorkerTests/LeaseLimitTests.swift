@@ -5,6 +5,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerFixtures
 
 /// Nested, so that these run in turn with the other tests of containers. A container's name is the same for all workers
 /// on a machine, and the tests reuse their lease ids.

@@ -4,6 +4,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerFixtures
 
 extension LeaseTests {
   @Test("a machine on which no container starts stops selling, says why, and sells again once it is repaired")

@@ -6,6 +6,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerFixtures
 
 extension LeaseTests {
   /// An image with a home directory, a workspace and profile scripts, behind a slow registry on loopback.

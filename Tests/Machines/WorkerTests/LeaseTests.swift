@@ -8,6 +8,7 @@ import Testing
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerFixtures
 
 @Suite(
   "Leases in containers", .enabled(if: Containers.obstacle == nil, Comment(rawValue: Containers.obstacle ?? "")),

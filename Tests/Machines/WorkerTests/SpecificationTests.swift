@@ -3,6 +3,7 @@ import WorkerProtocol
 
 @testable import Worker
 @testable import WorkerCore
+@testable import WorkerFixtures
 
 @Suite("What a worker promises for each GPU")
 struct SpecificationTests {

@@ -2,6 +2,8 @@ import Market
 import NodeAPI
 import Testing
 
+@testable import APIFixtures
+
 @Suite("The meaning of an amend")
 struct AmendResolverTests {
   private func amended(_ old: Bid, _ change: (inout AmendRequest) -> Void) throws -> Bid {

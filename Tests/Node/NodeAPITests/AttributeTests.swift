@@ -3,6 +3,8 @@ import NodeAPI
 import NodeCrypto
 import Testing
 
+@testable import APIFixtures
+
 /// What holds for each attribute alike, from the words of a command to the order and back. A new one is tested here as
 /// soon as it is defined.
 @Suite("Every attribute")

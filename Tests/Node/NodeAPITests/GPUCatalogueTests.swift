@@ -2,6 +2,8 @@ import Market
 import NodeAPI
 import Testing
 
+@testable import APIFixtures
+
 @Suite("GPUs in the catalogue")
 struct GPUCatalogueTests {
   private let catalogue = GPUCatalogue.classes.map {

@@ -1,6 +1,8 @@
 import NodeAPI
 import Testing
 
+@testable import APIFixtures
+
 @Suite("The class of a GPU")
 struct GPUClassMatchingTests {
   private typealias GPUClass = NetworkDocument.GPUClassDocument

@@ -2,6 +2,8 @@ import NodeAPI
 import Testing
 import WorkerProtocol
 
+@testable import APIFixtures
+
 @Suite("What a lease may run")
 struct LeaseSetupTests {
   private func problem(_ change: (inout LeaseSetupDocument) -> Void) -> String? {

@@ -4,16 +4,7 @@ import NodeCrypto
 import Testing
 import WorkerProtocol
 
-/// What comes with one GPU: 8 cores, this much RAM and 250 GB of disk, all measured.
-func machineDocument(gigabytes: Int64 = 64, _ change: (inout MachineDocument) -> Void = { _ in }) -> MachineDocument {
-  var machine = MachineDocument(gpus: 1)
-  machine.millicores = 8000
-  machine.memoryMib = MemoryText.mebibytes(bytes: gigabytes * 1_000_000_000)
-  machine.diskMib = MemoryText.parse("250g")
-  machine.measured = [.cores, .memory, .disk]
-  change(&machine)
-  return machine
-}
+@testable import APIFixtures
 
 @Suite("Requiring figures of a machine")
 struct MachineDemandTests {

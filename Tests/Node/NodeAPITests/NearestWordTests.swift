@@ -1,5 +1,6 @@
 import Testing
 
+@testable import APIFixtures
 @testable import NodeAPI
 
 @Suite("Suggestions for mistyped words")

@@ -2,6 +2,8 @@ import Foundation
 import NodeAPI
 import Testing
 
+@testable import APIFixtures
+
 @Suite("The API's JSON")
 struct NodeJSONTests {
   @Test("fields are named as Foundation would name them, which stored files rely on")

@@ -3,6 +3,8 @@ import NodeAPI
 import TestFiles
 import Testing
 
+@testable import APIFixtures
+
 @Suite("What looks like a mistake in an order")
 struct OrderDoubtsTests {
   private struct Table: Decodable {

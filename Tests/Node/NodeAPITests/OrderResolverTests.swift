@@ -3,6 +3,8 @@ import NodeAPI
 import NodeCrypto
 import Testing
 
+@testable import APIFixtures
+
 @Suite("The meaning of an order's request")
 struct OrderResolverTests {
   @Test("an order is good till cancelled, may take, and a bid has one piece, when nothing is said")
@@ -140,7 +142,7 @@ struct OrderResolverTests {
 
   @Test("fields that contradict each other are refused by name", arguments: conflicts)
   func refused(request: OrderRequest, expected: String) {
-    #expect(NodeAPITests.refusal { try resolver.resolve(request) } == expected)
+    #expect(APIFixtures.refusal { try resolver.resolve(request) } == expected)
   }
 
   // MARK: The machine and its provider
@@ -148,17 +150,17 @@ struct OrderResolverTests {
   private func refusal(ofDemand change: (inout RequirementsDocument) -> Void) -> String {
     var requirements = RequirementsDocument()
     change(&requirements)
-    return NodeAPITests.refusal { try resolvedBid { $0.requirements = requirements } }
+    return APIFixtures.refusal { try resolvedBid { $0.requirements = requirements } }
   }
 
   @Test("a bid may accept all classes of the network")
   func anyClass() throws {
     #expect(try resolvedBid { $0.gpuClasses = ["any"] }.gpuClasses.count == genesis.gpuClasses.count)
     #expect(
-      NodeAPITests.refusal { try resolvedBid { $0.gpuClasses = ["any", "h100-sxm-80g"] } }
+      APIFixtures.refusal { try resolvedBid { $0.gpuClasses = ["any", "h100-sxm-80g"] } }
         == "\"any\" cannot be combined with other GPU classes")
     #expect(
-      NodeAPITests.refusal { try resolvedOffer { $0.gpuClasses = ["any"] } }.hasPrefix("GPU class is \"any\""))
+      APIFixtures.refusal { try resolvedOffer { $0.gpuClasses = ["any"] } }.hasPrefix("GPU class is \"any\""))
   }
 
   @Test("every demand is kept")
@@ -218,11 +220,11 @@ struct OrderResolverTests {
     #expect(attributes.numbers[.vram] == 81_920 && attributes.probed == [.number(.vram)])
     document.probed = ["region", "watts"]
     #expect(
-      NodeAPITests.refusal { try resolvedOffer { $0.attributes = document } }
+      APIFixtures.refusal { try resolvedOffer { $0.attributes = document } }
         == "probed lists \"watts\", but the offer does not set that attribute")
     document.probed = ["vran"]
     #expect(
-      NodeAPITests.refusal { try resolvedOffer { $0.attributes = document } }
+      APIFixtures.refusal { try resolvedOffer { $0.attributes = document } }
         == "probed is \"vran\" (did you mean vram?); allowed: region, interconnect, driver, watts, co2, vram")
   }
 

@@ -1,6 +1,8 @@
 import NodeAPI
 import Testing
 
+@testable import APIFixtures
+
 @Suite("text as editors save it")
 struct PlainTextTests {
   private static let text = "bid 4 \u{1F4BB}\r\nnöte\n"

@@ -4,6 +4,8 @@ import NodeCrypto
 import TestIdentifiers
 import Testing
 
+@testable import APIFixtures
+
 @Suite("Quotes and depth")
 struct QuoteTests {
   /// A piece of 3 hours.

@@ -5,6 +5,7 @@ import NodeCrypto
 import Settlement
 import Testing
 
+@testable import APIFixtures
 @testable import NodeAPI
 
 @Suite("Checking a file of receipts")

@@ -4,6 +4,8 @@ import NodeAPI
 import NodeConsole
 import Testing
 
+@testable import APIFixtures
+
 @Suite("Durations and times")
 struct TimeTests {
   @Test(

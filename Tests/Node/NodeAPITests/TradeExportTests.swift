@@ -4,6 +4,7 @@ import NodeCrypto
 import Settlement
 import Testing
 
+@testable import APIFixtures
 @testable import NodeAPI
 
 @Suite("Exported trades")

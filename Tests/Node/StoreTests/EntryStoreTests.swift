@@ -2,6 +2,7 @@ import Foundation
 import GRDB
 import NodeCrypto
 import Store
+import TestFiles
 import Testing
 
 @Suite("entry store")

@@ -13,14 +13,6 @@ func entry(_ author: UInt64, _ sequence: UInt64, _ bytes: [UInt8] = [1, 2, 3]) -
     author: node(author), sequence: sequence, bytes: bytes, signature: [UInt8](repeating: UInt8(author), count: 64))
 }
 
-/// Calls `body` with the path of a new directory, which is removed afterwards.
-func inTemporaryDirectory(_ body: (String) throws -> Void) throws {
-  let url = FileManager.default.temporaryDirectory.appendingPathComponent("store-tests-\(UUID().uuidString)")
-  try FileManager.default.createDirectory(at: url, withIntermediateDirectories: false)
-  defer { try? FileManager.default.removeItem(at: url) }
-  try body(url.path)
-}
-
 extension EntryStore {
   /// The store of node 1.
   convenience init(in directory: String) throws {

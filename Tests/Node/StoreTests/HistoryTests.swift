@@ -2,6 +2,7 @@ import Market
 import MarketData
 import NodeCrypto
 import Store
+import TestFiles
 import Testing
 
 @Suite("the market's history on disk")

@@ -2,6 +2,7 @@ import GRDB
 import Market
 import NodeCrypto
 import Store
+import TestFiles
 import Testing
 
 @Suite("keys of orders")

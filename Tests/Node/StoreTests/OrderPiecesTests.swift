@@ -1,6 +1,7 @@
 import GRDB
 import NodeCrypto
 import Store
+import TestFiles
 import Testing
 
 @Suite("bids whose pieces may lie apart")

@@ -1,5 +1,6 @@
 import Files
 import Store
+import TestFiles
 import Testing
 
 @Suite("copying a store")

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import NodeCrypto
+import TestFiles
 import Testing
 
 @testable import Store

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import Store
+import TestFiles
 import Testing
 
 @Suite("a store and other versions of the program")

@@ -15,7 +15,7 @@ struct MatchTurn: Comparable {
 
   let order: OrderID
   let priority: OrderPriority
-  /// The orders behind this one, if it stands in a line.
+  /// The orders that wait behind this one, if any.
   var line: WaitingLine?
 
   static func == (left: Self, right: Self) -> Bool { left.priority == right.priority }

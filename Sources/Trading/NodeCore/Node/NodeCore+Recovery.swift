@@ -43,7 +43,7 @@ extension NodeCore {
     return .feedEnd(last: gossip.feeds.head(of: own).sequence)
   }
 
-  /// An entry of our feed has come from a peer, and is applied.
+  /// Applies an entry of our own feed that a peer has sent.
   mutating func receivedOwn(_ entry: SignedEntry, into effects: inout [NodeEffect]) {
     // By the peers' clocks, if this one is behind.
     writeGuard.received(entry.sequence, dated: entry.time - max(0, writeGuard.clockDifference ?? 0))

@@ -5,6 +5,7 @@ import Synchronization
 import WorkerProtocol
 
 @testable import Worker
+@testable import WorkerFixtures
 
 /// The node's control connection.
 final class ControlConnection: Sendable {
