@@ -1,15 +1,15 @@
 /// A sorted set in blocks, so that a change anywhere moves only a few of its elements.
 public struct SortedIndex<Element: Comparable & Sendable>: Sendable {
-  private static var blockCapacity: Int { 256 }
+  @inlinable static var blockCapacity: Int { 256 }
 
   /// None is empty.
-  private var blocks: [[Element]] = []
+  @usableFromInline var blocks: [[Element]] = []
 
   /// An empty set.
   public init() {}
 
   /// Adds an element unless it is there.
-  public mutating func insert(_ element: Element) {
+  @inlinable public mutating func insert(_ element: Element) {
     guard !blocks.isEmpty else { return blocks = [[element]] }
     let (block, index) = position(of: element)
     guard blocks[block][index...].first != element else { return }
@@ -20,7 +20,7 @@ public struct SortedIndex<Element: Comparable & Sendable>: Sendable {
   }
 
   /// Removes an element if it is there.
-  public mutating func remove(_ element: Element) {
+  @inlinable public mutating func remove(_ element: Element) {
     guard !blocks.isEmpty, case let (block, index) = position(of: element), blocks[block][index...].first == element
     else { return }
     blocks[block].remove(at: index)
@@ -48,7 +48,7 @@ public struct SortedIndex<Element: Comparable & Sendable>: Sendable {
   }
 
   /// Where an element is, or belongs.
-  private func position(of element: Element) -> (block: Int, index: Int) {
+  @inlinable func position(of element: Element) -> (block: Int, index: Int) {
     guard !blocks.isEmpty else { return (0, 0) }
     let block = max(0, blocks.partitioningIndex { $0[0] > element } - 1)
     return (block, blocks[block].partitioningIndex { $0 >= element })

@@ -109,7 +109,8 @@ extension NodeCore {
     effects.append(.persist(entry, operations))
     var changes: [Change] = []
     apply(entry, operations: operations, into: &changes)
-    if isOwn(entry.author) || changes.contains(where: mustBeStoredAtOnce) { effects.append(.commit) }
+    // Passing the method instead of a closure would copy the whole core.
+    if isOwn(entry.author) || changes.contains(where: { mustBeStoredAtOnce($0) }) { effects.append(.commit) }
     consider(changes)
     trader.afterEntry(of: entry.author, feeds: gossip.feeds)
     retention.scheduleReview(of: entry.author, lastActive: entry.time, now: now)
