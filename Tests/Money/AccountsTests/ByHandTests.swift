@@ -1,5 +1,7 @@
 import Market
+import NodeCrypto
 import Records
+import Settlement
 import Testing
 
 @testable import Accounts
@@ -46,6 +48,26 @@ struct ByHandTests {
       #expect(books.balances == [Self.totalMicros, -Self.totalMicros])
       #expect(books.journal(0).unconfirmed.net == 0)
     }
+  }
+
+  @Test("a rental continues with the trade that was bought for it, not with another that starts then", arguments: 0...1)
+  func chain(placeOfOther: Int) {
+    func part(_ number: UInt64, from start: TimeSpan) -> Charge {
+      var terms = makeSale(from: start).terms
+      terms.offer = OrderID(word0: 1, word1: 0, word2: 0, word3: number)
+      terms.bid = OrderID(word0: 2, word1: 0, word2: 0, word3: number)
+      return .lease(Sale(terms, memoryMiB: 80_000), agreed: 0)
+    }
+    let (next, other) = (part(1, from: 120 * minute), part(2, from: 120 * minute))
+    var books = traded()
+    books.post(.extends(next.sale.terms.bid, lease: sale.trade, expiry: sale.terms.end), to: 1)
+    var arriving = [next]
+    arriving.insert(other, at: placeOfOther)
+    for charge in arriving { books.post(.traded(charge.sale, charge.receipt), to: 1) }
+
+    let ledger = books.sides[1].core
+    #expect(ledger.sales(inRentalOf: sale).map(\.trade) == [sale.trade, next.sale.trade])
+    #expect(ledger.sales(inRentalOf: other.sale).map(\.trade) == [other.sale.trade])
   }
 
   @Test("what was admitted with a correction is not billed again", arguments: [1_000_000, totalMicros])

@@ -81,9 +81,17 @@ extension LedgerCore {
 
   /// Makes one rental of trades from a provider's adjacent offers, as their setups do for leases.
   mutating func joinByHand(_ sale: Sale) {
-    guard let former = byHand.link(sale), accounts.charge(of: former)?.record.hasEnd == false else { return }
+    let adjacent = byHand.link(sale)
+    // A buyer knows which trade its bid continues. That wins over a purchase that merely starts at the same time.
+    let named = extensions[sale.terms.bid]?.lease.flatMap { sales[$0] }
+    guard let former = named ?? adjacent, former.terms.offer != sale.terms.offer, former.canContinue(in: sale),
+      accounts.charge(of: former)?.record.hasEnd == false, rentals.rentalID(of: sale.trade) == sale.trade
+    else { return }
+    let displaced = rentals.sales(after: former)
+    guard named != nil || displaced.isEmpty else { return }
+    rentals.split(after: former)
     rentals.join(sale, after: former)
-    activity.noteChange(of: [former.trade, sale.trade])
+    activity.noteChange(of: [former.trade, sale.trade] + displaced.map(\.trade))
   }
 
   // MARK: The buyer's owner

@@ -18,6 +18,20 @@ struct RentalIndex: Sendable {
   /// The leases of a lease's rental; nil if it has never been extended.
   func sales(with trade: TradeID) -> [Sale]? { salesByRental[rentalID(of: trade)] }
 
+  /// The leases that follow a lease in its rental.
+  func sales(after former: Sale) -> [Sale] {
+    (sales(with: former.trade) ?? []).filter { $0.terms.start >= former.terms.end }
+  }
+
+  /// Makes the leases that follow a lease a rental of their own.
+  mutating func split(after former: Sale) {
+    let later = sales(after: former)
+    guard let first = later.first else { return }
+    salesByRental[rentalID(of: former.trade)]?.removeLast(later.count)
+    salesByRental[first.trade] = later
+    for sale in later { rentalIDs[sale.trade] = first.trade }
+  }
+
   /// Adds an extension to the rental of the lease that it continues. After a restore, it may bring extensions of its own.
   mutating func join(_ next: Sale, after former: Sale) {
     guard rentalID(of: next.trade) == next.trade, former.canContinue(in: next) else { return }
