@@ -74,15 +74,18 @@ struct ChainPurchase: Sendable {
     guard let lease = outcome.leases.first else {
       return fail("\(providerName) \(status.refusal)", hasLostRace: status.hasLostRace)
     }
-    let isLast = bought.count + 1 == parts.count
     // A part that finds no setup to continue would get a new machine.
-    if !isLast, lease.setup == nil, !lease.byHand, !lease.isOver, now < deadlineMs {
+    if lease.setup == nil, !lease.byHand, !lease.isOver, now < deadlineMs {
       pauseCount += 1
       return pauseCount > Self.mostPauses
         ? wait("the first lease is not set up yet", now: now) : .pause(milliseconds: Self.pauseMs)
     }
+    let hasLostMachine = !bought.isEmpty && lease.setup != nil && lease.rental == lease.id
     bought.append(lease)
-    guard isLast else { return .findBid(attempt: bought.count) }
+    if hasLostMachine, now < deadlineMs {
+      return fail("a part did not get the same machine, which has ended or gone to another of your bids")
+    }
+    guard bought.count == parts.count else { return .findBid(attempt: bought.count) }
     // An earlier request has given up before this answer arrived.
     if bought[0].isCancelled { return fail("\(providerName) has answered too late") }
     var done = PurchaseOutcome(.bought, leases: [bought[0]])

@@ -5,12 +5,13 @@ import Purchasing
 import SampleDocuments
 import TestIdentifiers
 import Testing
+import WorkerProtocol
 
 @Suite("Buying a chain")
 struct ChainPurchaseTests {
   private static let hour: TimeSpan = 3_600_000
 
-  private enum Answer { case accepts, declines, isSilent }
+  private enum Answer { case accepts, declines, isSilent, givesNewMachine }
 
   private struct Run {
     var bids: [OrderRequest] = []
@@ -37,9 +38,12 @@ struct ChainPurchaseTests {
     bid.gpusTraded = 0
     let lease = LeaseDocument.sample(.scheduled) {
       $0.id = "lease \(part)"
-      $0.byHand = true
+      $0.byHand = answer == .accepts
+      guard answer == .givesNewMachine else { return }
+      $0.setup = LeaseSetupDocument()
+      $0.rental = $0.id
     }
-    return BidStatus(bid, leases: answer == .accepts ? [lease] : [])
+    return BidStatus(bid, leases: [.accepts, .givesNewMachine].contains(answer) ? [lease] : [])
   }
 
   /// - Parameter placed: how many parts an earlier request has bid for.
@@ -72,6 +76,14 @@ struct ChainPurchaseTests {
   @Test("a repeated request buys only the parts that are missing")
   func repeated() {
     #expect(buy([.accepts, .accepts, .accepts], placed: 2).bids.map(\.priceMicros) == [3])
+  }
+
+  @Test("a later part that gets a new machine is cancelled with the others, as long as that is free")
+  func newMachine() {
+    let answers: [Answer] = [.givesNewMachine, .accepts, .givesNewMachine]
+    let run = buy(answers)
+    #expect(run.outcome?.state == .failed && run.cancelled == ["lease 2", "lease 1", "lease 0"])
+    #expect(buy(answers, placed: 3, now: 360_000).outcome?.state == .bought)
   }
 
   @Test("a part that is declined, withdrawn or not answered in time cancels the others")
