@@ -109,8 +109,10 @@ extension NodeCore {
     effects.append(.persist(entry, operations))
     var changes: [Change] = []
     apply(entry, operations: operations, into: &changes)
-    // Passing the method instead of a closure would copy the whole core.
-    if isOwn(entry.author) || changes.contains(where: { mustBeStoredAtOnce($0) }) { effects.append(.commit) }
+    // A closure, as for `contains(where:)`, would copy the whole core.
+    var isUrgent = isOwn(entry.author)
+    for change in changes where !isUrgent { isUrgent = mustBeStoredAtOnce(change) }
+    if isUrgent { effects.append(.commit) }
     consider(changes)
     trader.afterEntry(of: entry.author, feeds: gossip.feeds)
     retention.scheduleReview(of: entry.author, lastActive: entry.time, now: now)
