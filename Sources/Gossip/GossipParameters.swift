@@ -19,7 +19,7 @@ public struct TokenRate: Hashable, Sendable {
 /// Sources: [HV] Leitão, Pereira, Rodrigues, "HyParView" (2007); [XB] Leitão, Marques, Pereira, Rodrigues, "X-BOT"
 /// (2009); [BC] Bitcoin Core's address manager and eviction, after Heilman et al., "Eclipse Attacks on Bitcoin's
 /// Peer-to-Peer Network" (2015); [GS] GossipSub 1.1 (Vyzovitis et al. 2020). Values without a source were chosen here,
-/// and docs/internals/protocol/LOCAL.md says why.
+/// and spec/LOCAL.md says why.
 public struct GossipParameters: Sendable {
   /// Keeping connections alive.
   public struct Keepalive: Sendable {

@@ -3,7 +3,7 @@ import NodeCrypto
 
 extension Order {
   /// All that an order states, its priority included, in one encoding: what the book's digest says of its terms. Integers
-  /// are big-endian. `docs/internals/protocol/TRADING.md` has the layout.
+  /// are big-endian. `spec/TRADING.md` has the layout.
   var canonicalBytes: [UInt8] {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(192)

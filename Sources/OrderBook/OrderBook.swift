@@ -234,7 +234,7 @@ public struct OrderBook: Sendable {
   /// taken.
   ///
   /// It is a ``SetHash``: each element is a statement about one order, so that a change removes and adds at most a few.
-  /// `docs/internals/protocol/TRADING.md` has their bytes.
+  /// `spec/TRADING.md` has their bytes.
   ///
   /// - Complexity: for each order that changed since the last call one element, and of its calendar the steps that
   ///   differ; O(n) besides when more than an eighth of all changed.

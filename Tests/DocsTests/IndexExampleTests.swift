@@ -43,7 +43,7 @@ struct IndexExampleTests {
 
   @Test("the document's table gives the values that the document states")
   func values() throws {
-    let document = try Repository.text("docs/internals/protocol/SPOT_INDEX.md")
+    let document = try Repository.text("spec/SPOT_INDEX.md")
     let rows = try Self.rows(of: document)
     #expect(rows.count == 9)
     let cheap = Row(provider: "x", buyer: "y", price: "0.001", hours: 5000)

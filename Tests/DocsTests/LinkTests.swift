@@ -47,10 +47,10 @@ struct LinkTests {
 
   @Test("a link to a file or a heading that does not exist is found")
   func missing() throws {
-    #expect(try !Self.exists("NOWHERE.md", from: "docs/internals/PROTOCOL.md"))
-    #expect(try !Self.exists("PROTOCOL.md#no-such-heading", from: "docs/internals/PROTOCOL.md"))
-    #expect(try !Self.exists("#no-such-heading", from: "docs/internals/PROTOCOL.md"))
-    #expect(try Self.exists("../../LICENSE", from: "docs/internals/PROTOCOL.md"))
+    #expect(try !Self.exists("NOWHERE.md", from: "spec/PROTOCOL.md"))
+    #expect(try !Self.exists("PROTOCOL.md#no-such-heading", from: "spec/PROTOCOL.md"))
+    #expect(try !Self.exists("#no-such-heading", from: "spec/PROTOCOL.md"))
+    #expect(try Self.exists("../LICENSE", from: "spec/PROTOCOL.md"))
   }
 
   @Test("a command's name is the first word behind p2pnode")

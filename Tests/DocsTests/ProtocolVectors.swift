@@ -8,7 +8,7 @@ import Wire
 @testable import NodeCore
 
 /// One trade between two nodes with fixed keys, times and nonces, made by the product's own code. The vectors of
-/// `docs/internals/protocol/VECTORS.md` are computed from it.
+/// `spec/VECTORS.md` are computed from it.
 struct ProtocolVectors {
   let genesis: Genesis
   let provider = Identity(seed: Array(0x00...0x1f))

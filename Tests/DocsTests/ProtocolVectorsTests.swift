@@ -101,7 +101,7 @@ struct ProtocolVectorsTests {
       "newcomer_gpus": limits.newcomerGPUs, "price_tick_micros": limits.priceTickMicros,
       "horizon_ms": limits.horizonMilliseconds.milliseconds,
     ]
-    let lines = try Repository.text("docs/internals/protocol/NETWORK.md").split(separator: "\n")
+    let lines = try Repository.text("spec/NETWORK.md").split(separator: "\n")
     for (name, value) in rows.sorted(by: { $0.key < $1.key }) {
       let row = try #require(lines.first { $0.hasPrefix("| `\(name)` |") }, "\(name)")
       let last = row.split(separator: "|").last?.trimmingCharacters(in: .whitespaces)

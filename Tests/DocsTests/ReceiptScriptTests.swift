@@ -6,7 +6,7 @@ import Settlement
 import Testing
 
 @Suite(
-  "The Python lines of docs/internals/protocol/RECEIPTS.md",
+  "The Python lines of spec/RECEIPTS.md",
   .enabled(if: Python.withPyNaCl != nil, "python3 with PyNaCl is missing; Debian has it as python3-nacl"))
 struct ReceiptScriptTests {
   private let python: Python
@@ -16,7 +16,7 @@ struct ReceiptScriptTests {
 
   init() throws {
     python = try #require(Python.withPyNaCl)
-    let blocks = Markdown(try Repository.text("docs/internals/protocol/RECEIPTS.md")).blocks("python")
+    let blocks = Markdown(try Repository.text("spec/RECEIPTS.md")).blocks("python")
     try #require(blocks.count == 2, "the document has a program for receipts, then one for invoices")
     program = blocks[0].text
     vectors = try ProtocolVectors(genesisFile: Array(try Data(contentsOf: Repository.url("Testnet/network.json"))))

@@ -6,9 +6,6 @@ enum Repository {
   /// The path of the directory that holds `Package.swift`, with symbolic links resolved.
   static let root = repositoryRoot
 
-  /// Where the protocol has a page for each layer.
-  static let protocolFolder = "docs/internals/protocol/"
-
   /// The file at `path`, relative to the root.
   static func url(_ path: String) -> URL { root.appendingPathComponent(path) }
 
@@ -19,16 +16,19 @@ enum Repository {
 
   /// The overview of the protocol and all its pages, as one text.
   static func protocolText() throws -> String {
-    let pages = try documents().filter { $0.hasPrefix(protocolFolder) }
-    return try (["docs/internals/PROTOCOL.md"] + pages).map(text).joined(separator: "\n")
+    try pages(in: "spec").map(text).joined(separator: "\n")
   }
 
-  /// The documents for people: those in the root, everything under `docs`, and the introductions in `Sources`.
+  /// The documents for people: those in the root, everything under `docs` and `spec`, and the introductions in `Sources`.
   static func documents() throws -> [String] {
-    let names = try FileManager.default.subpathsOfDirectory(atPath: url("docs").path)
-    let pages = names.filter { $0.hasSuffix(".md") }.sorted().map { "docs/\($0)" }
+    let manual = try pages(in: "docs") + pages(in: "spec")
     let groups = try FileManager.default.contentsOfDirectory(atPath: url("Sources").path)
     let introductions = groups.sorted().map { "Sources/\($0)/README.md" }
-    return ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"] + pages + introductions
+    return ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"] + manual + introductions
+  }
+
+  private static func pages(in folder: String) throws -> [String] {
+    let names = try FileManager.default.subpathsOfDirectory(atPath: url(folder).path)
+    return names.filter { $0.hasSuffix(".md") }.sorted().map { "\(folder)/\($0)" }
   }
 }

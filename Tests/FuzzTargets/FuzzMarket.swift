@@ -1,7 +1,7 @@
 import Market
 import NodeCrypto
 
-/// The market and the identities of the test vectors in `docs/internals/PROTOCOL.md`, so that those are valid inputs here.
+/// The market and the identities of the test vectors in `spec/PROTOCOL.md`, so that those are valid inputs here.
 public enum FuzzMarket {
   /// 2027-01-15T08:00:00Z, when the first entry of the vectors is written.
   public static let start = Timestamp(milliseconds: 1_800_000_000_000)

@@ -7,7 +7,7 @@ import Settlement
 import TestFiles
 import Wire
 
-/// The inputs from which the fuzzer starts, made of the vectors of `docs/internals/PROTOCOL.md`, each in the form that its target
+/// The inputs from which the fuzzer starts, made of the vectors of `spec/PROTOCOL.md`, each in the form that its target
 /// takes.
 struct GoldenInputs {
   private let vectors: [String: [UInt8]]

@@ -41,7 +41,7 @@ struct ReplayTests {
   }
 
   @Test(
-    "the golden inputs are what the code makes of the vectors of docs/internals/PROTOCOL.md",
+    "the golden inputs are what the code makes of the vectors of spec/PROTOCOL.md",
     arguments: FuzzTarget.allCases)
   func golden(_ target: FuzzTarget) throws {
     let made = try GoldenInputs().inputs(of: target)

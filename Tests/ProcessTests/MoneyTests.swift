@@ -30,9 +30,9 @@ extension TestNode {
       to: other.address(), [HandMadePeer.hello] + messages(identity, network) + [HandMadePeer.hello])
   }
 
-  /// What the Python lines of docs/internals/protocol/RECEIPTS.md make of its invoices: charged less paid.
+  /// What the Python lines of spec/RECEIPTS.md make of its invoices: charged less paid.
   fileprivate func recomputed(_ lease: LeaseDocument) async throws -> Int64 {
-    let page = try String(contentsOfFile: TestPython.root + "/docs/internals/protocol/RECEIPTS.md", encoding: .utf8)
+    let page = try String(contentsOfFile: TestPython.root + "/spec/RECEIPTS.md", encoding: .utf8)
     let program = page.components(separatedBy: "```python\n")[2].components(separatedBy: "```")[0]
     var sum: Int64 = 0
     for month in Set([lease.startMs, lease.endMs - 1].map { Month(of: $0) }) {

@@ -4,7 +4,7 @@ import NodeCrypto
 import Testing
 
 extension NodeProcessTests {
-  @Suite("The smallest client of docs/internals/PROTOCOL.md", .serialized, .timeLimit(.minutes(5)))
+  @Suite("The smallest client of spec/PROTOCOL.md", .serialized, .timeLimit(.minutes(5)))
   struct SmallestClientTests {
     private static let folder = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
       .deletingLastPathComponent().appendingPathComponent("Client").path

@@ -2,7 +2,7 @@ import Market
 import NodeCrypto
 
 /// The spot index of a class: the price of a GPU-hour in the day before, computed so that no two nodes can set it.
-/// `docs/internals/protocol/SPOT_INDEX.md` defines it and proves that.
+/// `spec/SPOT_INDEX.md` defines it and proves that.
 ///
 /// In short: the mean price, weighted by GPU-hours. No node counts for more than a sixth, and as much as two nodes can
 /// count for is cut off at the low and at the high end. All arithmetic is in integers and the order of the trades does

@@ -1,4 +1,4 @@
-"""The smallest useful peer, written from docs/internals/PROTOCOL.md alone: see "The smallest client" there.
+"""The smallest useful peer, written from spec/PROTOCOL.md alone: see "The smallest client" there.
 
     python3 client.py network.json 127.0.0.1:4000
 

@@ -2,7 +2,7 @@ import Market
 import MarketData
 import NodeCrypto
 
-/// The index as `docs/internals/protocol/SPOT_INDEX.md` defines it, step by step, with a plain search.
+/// The index as `spec/SPOT_INDEX.md` defines it, step by step, with a plain search.
 struct PlainIndex {
   static let scale: UInt128 = 1 << 32
 

@@ -1,7 +1,7 @@
 import Market
 
 /// A node's trading history, computed from the feeds. An unknown node has an empty record.
-/// docs/internals/protocol/TRADING.md defines each count.
+/// spec/TRADING.md defines each count.
 public struct RecordDocument: Codable, Hashable, Sendable {
   /// The proposals that a maker declined, by the reason that it gave.
   public struct Rejects: Codable, Hashable, Sendable {

@@ -168,7 +168,7 @@ struct IndexDeclaration: CommandDeclaration {
     weighted by GPU-hours. No node counts for more than a sixth, and the highest
     and lowest prices are trimmed, so that no two nodes can set the index. A class
     has no index unless its volume is spread over at least 12 nodes.
-    docs/internals/protocol/SPOT_INDEX.md has the full definition.
+    spec/SPOT_INDEX.md has the full definition.
 
     Example: index
     """

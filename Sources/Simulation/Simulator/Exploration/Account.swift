@@ -4,7 +4,7 @@ import NodeCore
 import NodeCrypto
 import Settlement
 
-/// Orders and trades according to a set of feeds, computed by the rules of docs/internals/PROTOCOL.md. It shares no code with the
+/// Orders and trades according to a set of feeds, computed by the rules of spec/PROTOCOL.md. It shares no code with the
 /// product except the decoding of operations.
 struct Account {
   /// One trade.
