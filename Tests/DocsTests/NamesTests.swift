@@ -6,7 +6,7 @@ struct NamesTests {
   @Test("the declarations that are listed for the manual's terms exist")
   func terms() throws {
     let known = Self.words(in: try Self.sources())
-    let names = Self.codeNames(inLastCellsOf: try Repository.text("docs/internals/NAMES.md"))
+    let names = Self.codeNames(inLastCellsOf: try Repository.text("docs/reference/GLOSSARY.md"))
     #expect(names.count > 80)
     for name in names where !Self.words(in: name).isSubset(of: known) { Issue.record("\(name) is not in the sources") }
   }
