@@ -1,9 +1,10 @@
 # The project's tasks. `make help-all` lists them; scripts/build explains CONFIG and QUICK.
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all setup build build-tests release deb image tar wheel test test-more test-module test-all test-long \
-  test-package test-release check-software test-docker test-lightning test-soak test-tools test-windows test-month test-seeds \
-  test-optimized test-races test-book attacks torture lint testnet bench regressions simulate explore sanitize mutants fuzz
+SCENARIOS := $(notdir $(sort $(wildcard Tests/Scenarios/*)))
+.PHONY: help help-all setup build build-tests release deb image tar wheel testnet lint test test-more test-module test-all \
+  scenario test-month test-seeds test-optimized test-races test-book attacks torture simulate sanitize mutants fuzz bench \
+  regressions
 
 help:
 	@echo 'make testnet       Start a local market, and open its console.'
@@ -21,19 +22,13 @@ help-all: help
 	@echo 'make test-all      Run all those tests and the long ones.'
 	@echo
 	@echo 'make deb           Build only the Debian package. Likewise: tar, wheel, image.'
-	@echo 'make test-package  Build and test some packages, such as ARGS="tar wheel". Needs root.'
-	@echo 'make test-release  Try the package in virtual machines with Debian 12 and 13. Needs root.'
-	@echo 'make check-software  Compare the table of images and versions with PyPI and the registries.'
-	@echo 'make test-docker   Rent through compose.yaml, as from a laptop. Needs root.'
-	@echo 'make test-lightning  Rent with real Electrum wallets on regtest. Needs root.'
-	@echo 'make test-soak     Serve a real model for half an hour while providers fail. Needs root.'
-	@echo 'make test-tools    Rent and serve real Ollama, and use a Gradio app and the page. Needs root.'
-	@echo 'make test-windows  Use the client from the Python of Windows, under Wine. Needs root.'
+	@echo '                   make release ARGS="tar wheel" also tests them.'
+	@echo 'make scenario      Try the product with outside software. Most need root. NAME is one of:'
+	@echo '                   $(SCENARIOS).'
 	@echo 'make test-month    Rehearse 35 days of a market behind routers. Needs root.'
 	@echo 'make test-seeds    Audit the ledger with the 2,000 seeds of this commit.'
 	@echo
-	@echo 'make simulate      Run simulated networks of real nodes.'
-	@echo 'make explore       Check every reachable state of small markets.'
+	@echo 'make simulate      Run simulated networks of real nodes. ARGS=explore checks every state of small ones.'
 	@echo 'make sanitize      Simulate 60 seeds under the address sanitizer.'
 	@echo 'make test-optimized  Run the tests against the program that is packaged.'
 	@echo 'make test-races    Run the process tests on nodes under the thread sanitizer.'
@@ -61,8 +56,10 @@ build:
 build-tests: setup
 	@scripts/build-with-progress tests
 
-release: override ARGS = all
-release: test-package
+release:
+	@scripts/setup --testnet
+	@scripts/setup --test-package
+	@files=$$(scripts/package $(or $(ARGS),all)) && scripts/test-package $$files
 
 # Prints the paths of the files.
 deb image tar wheel:
@@ -81,7 +78,7 @@ lint:
 	find Package.swift Benchmarks Sources Tests Testnet -name '*.swift' -not -path '*/Generated/*' -print0 \
 	  | xargs -0 swift format lint --strict
 	@scripts/setup --lint
-	.build-lint/bin/python3 scripts/lint
+	.build/lint/bin/python3 scripts/lint
 
 # This build has no `simulate`, so no filter may select its tests.
 test: setup
@@ -98,53 +95,12 @@ test-all: build-tests
 	@scripts/test --tier quick --tier more --tier long
 	@scripts/test-long
 
-test-long: build-tests
-	@scripts/test-long
-
-test-package:
-	@scripts/setup --testnet
-	@scripts/setup --test-package
-	@files=$$(scripts/package $(or $(ARGS),all)) && scripts/test-package $$files
-
-test-release:
-	@scripts/setup --test-release
-	@package=$$(scripts/package deb) && scripts/test-release "$$package" bookworm \
-	  && scripts/test-release "$$package" trixie
-
-check-software:
-	@scripts/setup
-	@python3 -m venv .build-uv && .build-uv/bin/pip install --quiet --upgrade uv
-	@folder=$$(scripts/build product p2pnode) && "$$folder/p2pnode" config --software | scripts/check-software .build-uv/bin/uv
-
-test-docker:
-	@scripts/setup --testnet
-	@scripts/setup --test-docker
-	@folder=$$(scripts/build product p2pnode) && scripts/test-docker "$$folder"
-
-# The namespace has no route out, whatever the wallets' defaults are.
-test-lightning: build-tests
-	@Testnet/Lightning/install .build-lightning
-	@scripts/prepare-containers .build/debug/p2pnode
-	@P2PNODE_ELECTRUM=$$PWD/.build-lightning unshare --net \
-	  sh -c 'ip link set lo up && scripts/test --filter LightningRentalTests'
-
-# ARGS is the number of minutes.
-test-soak:
-	@scripts/setup --testnet
-	@Tests/Soak/install .build-soak
-	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
-	  env PYTHONPATH=Tests/Support .build-soak/python/bin/python3 Tests/Soak/soak.py "$$folder/p2pnode" .build-soak/task $(ARGS)
-
-# ARGS is the number of minutes for which the service sleeps.
-test-tools: setup
-	@Tests/Tools/install .build-tools
-	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
-	  env PYTHONPATH=Tests/Support .build-tools/python/bin/python3 Tests/Tools/real_tools.py "$$folder/p2pnode" .build-tools $(ARGS)
-
-test-windows: setup
-	@Tests/Windows/install .build-windows
-	@folder=$$(scripts/build product p2pnode) && unshare --net sh -c 'ip link set lo up && exec "$$@"' sh \
-	  env PYTHONPATH=Tests/Support .build-python/bin/python3 Tests/Windows/under_wine.py "$$folder/p2pnode" .build-windows
+# Both scripts of a scenario start in this folder, and get a folder of their own for the software.
+scenario:
+	$(if $(filter $(SCENARIOS),$(NAME)),,$(error NAME is "$(NAME)"; allowed: $(SCENARIOS)))
+	@scripts/setup --tests
+	@Tests/Scenarios/$(NAME)/install .build/scenarios/$(NAME)
+	@Tests/Scenarios/$(NAME)/run .build/scenarios/$(NAME) $(ARGS)
 
 test-month: setup
 	@scripts/setup --chain
@@ -184,9 +140,9 @@ torture:
 	@folder=$$(scripts/build product p2pnode faults torture) && "$$folder/torture" $(ARGS)
 
 simulate: ARGS ?= --seeds 100
-simulate explore:
+simulate:
 	@scripts/setup
-	@folder=$$(scripts/build core simulate) && "$$folder/simulate" $(filter explore,$@) $(ARGS)
+	@folder=$$(scripts/build core simulate) && "$$folder/simulate" $(ARGS)
 
 # Finds memory errors that only optimized code has. It does not look for leaks.
 sanitize:

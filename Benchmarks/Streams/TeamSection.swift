@@ -34,7 +34,7 @@ struct TeamSection: Section {
     try FileManager.default.createDirectory(atPath: home + "/project", withIntermediateDirectories: true)
     let client = [
       "env", "--chdir", home + "/project", "HOME=\(home)", "P2PNODE_LINK=\(token.link ?? "")",
-      "PYTHONPATH=\(Self.repository)/Packaging/python", Self.repository + "/.build-python/bin/python3", "-m", "p2pnode",
+      "PYTHONPATH=\(Self.repository)/Packaging/python", Self.repository + "/.build/python/bin/python3", "-m", "p2pnode",
     ]
     let lease = try await server.poll("a machine is rented", seconds: 60, every: .seconds(1)) {
       (try? Self.run(client + ["rent", "--yes", "--detach"]))?.trimmingCharacters(in: .newlines)

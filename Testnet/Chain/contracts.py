@@ -17,7 +17,7 @@ TOKEN = bytes.fromhex("7000000000000000000000000000000000000001")
 ISSUER = bytes.fromhex("1000000000000000000000000000000000000001")
 
 FOLDER = Path(__file__).resolve().parent
-CACHE = FOLDER.parents[1] / ".build-chain"
+CACHE = FOLDER.parents[1] / ".build/chain"
 SOURCES = {
     ESCROW: "EscrowStandIn.vy",
     COLLECTOR: "CollectorStandIn.vy",

@@ -26,7 +26,7 @@ public final class LocalChain: Sendable {
 
   /// Whether `scripts/setup --chain` has installed what it needs.
   public static var isInstalled: Bool {
-    FileManager.default.fileExists(atPath: root + "/.build-python/installed-chain.txt")
+    FileManager.default.fileExists(atPath: root + "/.build/python/installed-chain.txt")
   }
 
   /// Starts the chain, and waits until it answers.
@@ -43,7 +43,7 @@ public final class LocalChain: Sendable {
     let errors = ProcessLog(path: log)
     let output = ProcessLog(path: log + ".ready")
     unlink(output.path)
-    let command = launcher + [Self.root + "/.build-python/bin/python3", Self.root + "/Testnet/Chain/chain.py"]
+    let command = launcher + [Self.root + "/.build/python/bin/python3", Self.root + "/Testnet/Chain/chain.py"]
     let process = try ChildProcess(
       executable: command[0],
       arguments: command.dropFirst() + ["--chain-id", "\(id)", "--host", host] + (isPublic ? [] : ["--private"]),

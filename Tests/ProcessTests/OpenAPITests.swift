@@ -11,7 +11,7 @@ extension NodeProcessTests {
     private static let description = root.appendingPathComponent("docs/openapi.json")
     private static let tools = root.appendingPathComponent("Tests/ProcessTests/API")
     /// The programs that `scripts/setup --tests` installs from PyPI.
-    private static let programs = root.appendingPathComponent(".build-python/bin")
+    private static let programs = root.appendingPathComponent(".build/python/bin")
 
     /// The tools compute for minutes, and several times as long on a busy machine. This limit only ends one that hangs:
     /// a node that does not answer runs into the timeout of a single request.

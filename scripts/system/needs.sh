@@ -157,7 +157,7 @@ missing_for_test_package() {
   /usr/bin/python3 -c 'import pip' 2> /dev/null || echo python3-pip
 }
 
-missing_for_test_release() {
+missing_for_systemd() {
   missing_for_package
   program mmdebstrap
   program qemu-system-x86_64 qemu-system-x86
@@ -165,7 +165,7 @@ missing_for_test_release() {
   program podman
 }
 
-missing_for_test_docker() {
+missing_for_docker() {
   missing_venv
   program mmdebstrap
   program dockerd docker.io

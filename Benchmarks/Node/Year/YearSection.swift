@@ -41,7 +41,7 @@ struct YearSection: Section {
 
   private func use(_ years: [BusyYear], in laboratory: Laboratory) async throws -> [Row] {
     laboratory.tell("timing the routes, commands, views, Python and MCP")
-    let script = ["\(Self.root)/.build-python/bin/python3", "-B", "\(Self.root)/Benchmarks/Year/year.py"]
+    let script = ["\(Self.root)/.build/python/bin/python3", "-B", "\(Self.root)/Benchmarks/Year/year.py"]
     let folders = years.flatMap { [$0.provider.directory, $0.renter.directory] }
     let output = try await ChildProcess.run(script + [laboratory.binary] + folders, within: .seconds(3600))
     return try output.split(separator: "\n").map { line in

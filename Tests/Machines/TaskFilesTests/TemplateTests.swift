@@ -119,7 +119,7 @@ struct TemplateTests {
     #expect(log.contains("[custom_nodes/a/ could not be installed]\npython install.py in b\npython main.py"), "\(log)")
   }
 
-  @Test("make check-software reports a pin that has fallen behind, or whose tag is gone")
+  @Test("the software scenario reports a pin that has fallen behind, or whose tag is gone")
   func stalePins() throws {
     let directory = try TemporaryDirectory()
     let ollama = SoftwareTable().ollama.name.split(separator: ":")[1]
@@ -130,7 +130,9 @@ struct TemplateTests {
     let root = repositoryRoot.path
     let script = """
       cd \(directory.path); chmod +x *
-      TEMPLATE=\(root)/Sources/Machines/TaskFiles/Templates/comfyui.yaml PATH=$PWD:$PATH \(root)/scripts/check-software uv
+      TEMPLATE=\(root)/Sources/Machines/TaskFiles/Templates/comfyui.yaml
+      export TEMPLATE PATH=$PWD:$PATH
+      \(root)/Tests/Scenarios/software/compare.py uv
       """
     let ended = try Program.outcome(of: "sh", ["-c", script], input: WorkerJSON.line(table), within: .seconds(60))
     let report = String(decoding: ended.output, as: UTF8.self)

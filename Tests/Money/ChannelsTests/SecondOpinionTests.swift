@@ -13,7 +13,7 @@ import WalletKeys
 @Suite("Ids, signatures and calls beside x402's library")
 struct SecondOpinionTests {
   private static let root = repositoryRoot.path
-  private static let python = root + "/.build-python"
+  private static let python = root + "/.build/python"
 
   @Test(
     "every id, signature, call and transaction has the same bytes",

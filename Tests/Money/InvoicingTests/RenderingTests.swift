@@ -7,7 +7,7 @@ import Testing
 @Suite("HTML and XML of invoices")
 struct RenderingTests {
   private static let folder = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath().deletingLastPathComponent()
-  private static let python = repositoryRoot.appending(path: ".build-python/bin/python3")
+  private static let python = repositoryRoot.appending(path: ".build/python/bin/python3")
   private static let hasPython = FileManager.default.isExecutableFile(atPath: python.path)
   private static let hostileText = "</p><script>alert(\"1\")</script> &amp; ]]> \u{FFFF}"
 

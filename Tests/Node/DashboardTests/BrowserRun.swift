@@ -34,7 +34,7 @@ struct BrowserRun: Sendable {
   private static let environment = ProcessInfo.processInfo.environment
   private static let root = repositoryRoot
   private static let chromium = environment["P2PNODE_CHROMIUM"] ?? "/usr/bin/chromium-headless-shell"
-  private static let python = root.appendingPathComponent(".build-python/bin/python3").path
+  private static let python = root.appendingPathComponent(".build/python/bin/python3").path
 
   /// The node: `P2PNODE_BINARY`, or else the one beside the test bundle.
   private static let binary: String = {

@@ -10,7 +10,7 @@ final class TestCluster: Sendable {
   static let namespace = "p2pnode-leases"
 
   private static let scripts = TestPython.root + "/Testnet/Cluster"
-  private static let tools = TestPython.root + "/.build-cluster"
+  private static let tools = TestPython.root + "/.build/cluster"
   private static let path = "\(tools)/bin:" + (ProcessInfo.processInfo.environment["PATH"] ?? "")
 
   /// CI has all that it takes, so there the tests fail where others skip them.

@@ -2,7 +2,7 @@ import Foundation
 import NodeProcesses
 import Testing
 
-/// The relay and the two wallets of `Testnet/Lightning`. They are real Electrum wallets under `make test-lightning`.
+/// The relay and the two wallets of `Testnet/Lightning`. They are real Electrum wallets in the `lightning` scenario.
 final class TestLightning: Sendable {
   struct Greeting: Decodable {
     let authority, proxy, renter, provider: String

@@ -7,10 +7,10 @@ enum TestPython {
   /// The repository.
   static let root = repositoryRoot
     .path
-  static let path = root + "/.build-python/bin/python3"
+  static let path = root + "/.build/python/bin/python3"
 
   /// Whether it is installed.
-  static let isInstalled = FileManager.default.fileExists(atPath: root + "/.build-python/installed.txt")
+  static let isInstalled = FileManager.default.fileExists(atPath: root + "/.build/python/installed.txt")
 
   /// Runs a program with the path of a file that contains `input`, and returns its output.
   static func run(_ program: String, on input: String) async throws -> String {

@@ -1,7 +1,7 @@
 import Foundation
 import Market
 
-/// The images and versions that p2pnode chooses for renters. `make check-software` reports those that are out of date.
+/// The images and versions that p2pnode chooses for renters. `make scenario NAME=software` reports outdated ones.
 public struct SoftwareTable: Codable, Hashable, Sendable {
   /// The image of a provider that names none. It has Python, pip, git and a compiler.
   public var defaultImage = "docker.io/library/python:3.12-bookworm"

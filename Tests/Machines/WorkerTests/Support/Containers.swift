@@ -31,7 +31,7 @@ enum Containers {
 
   /// The OpenCL loader of NVIDIA's CUDA toolkit, which scripts/setup installs where NVIDIA offers it.
   static let nvidiaLoader: String? = {
-    let libraries = root + "/.build-python/lib"
+    let libraries = root + "/.build/python/lib"
     let versions = (try? FileManager.default.contentsOfDirectory(atPath: libraries)) ?? []
     return versions.map { "\(libraries)/\($0)/site-packages/nvidia/cuda_opencl/lib/libOpenCL.so.1" }
       .first { FileManager.default.fileExists(atPath: $0) }

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("everything that can happen in small markets")
 struct ExplorationTests {
-  /// Number of states explored in each market. `make explore` goes further, in an optimised build.
+  /// Number of states explored in each market. `simulate explore` goes further, in an optimised build.
   private static let maximumStates = 1000
 
   @Test(

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares the table of images and versions with what PyPI and the registries have today. Fails if it is out of date.
 
-Usage: p2pnode config --software | scripts/check-software UV
+Usage: p2pnode config --software | compare.py UV
 """
 
 import json
@@ -16,7 +16,7 @@ Version = tuple[int, ...]
 
 # Those of SkyPilot's tasks and of the default image.
 PYTHONS = ["3.10", "3.12"]
-TEMPLATES = Path(__file__).resolve().parent.parent / "Sources/Machines/TaskFiles/Templates"
+TEMPLATES = Path(__file__).resolve().parents[3] / "Sources/Machines/TaskFiles/Templates"
 # How many later releases a pin may be behind. Those of the servers add models, and Ollama's registry refuses new models
 # to old versions. Jupyter's tags are dates, so its releases are months.
 TOLERATED_RELEASES = {"ollama": 2, "jupyter": 12}
