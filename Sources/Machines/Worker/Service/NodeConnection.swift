@@ -5,7 +5,7 @@ import WorkerProtocol
 final class NodeConnection: Sendable {
   let descriptor: Int32
   /// The process at the other end; nil if the kernel does not say, as for one in another namespace.
-  let peerProcess: pid_t?
+  private let peerProcess: pid_t?
   private let writer = DispatchQueue(label: "p2pnode.worker.reports")
 
   /// The longest line that the node may send; a setup has at most half of it.
@@ -19,6 +19,9 @@ final class NodeConnection: Sendable {
   }
 
   deinit { close(descriptor) }
+
+  /// Two processes that the kernel does not name may be different ones.
+  func hasSamePeer(as other: NodeConnection) -> Bool { peerProcess != nil && peerProcess == other.peerProcess }
 
   /// Lets a program that writes here wait for as long as the node does not read.
   func waitForReader() { setTimeout(SO_SNDTIMEO, of: descriptor, seconds: 0) }

@@ -116,7 +116,7 @@ final class NodeGateway: Sendable {
       throw StorageError(
         "this worker serves node \(bound.prefix(10)); if that node is retired, run sudo p2pnode worker --forget-node")
     }
-    if let current = state.withLock({ $0.node }), current.peerProcess != node.peerProcess {
+    if let current = state.withLock({ $0.node }), !current.hasSamePeer(as: node) {
       throw StorageError("another node is connected to this worker")
     }
     guard id != bound else { return }
