@@ -358,7 +358,7 @@ let topLevelTests: [Target] = [
       "ClientFixtures", "CommandSupport", "Commands", "Market", "NodeAPI", "NodeClient", "NodeConsole", "NodeCrypto",
       "P2PNode", "Renting", "SampleDocuments", "TestFiles", "TestIdentifiers",
     ]),
-  .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto"]),
+  .testTarget(name: "CryptoTests", dependencies: ["NodeCrypto", "TestFiles"]),
   // The plain reference that the order book is checked against, and a program that does it at length.
   .target(name: "BookChecking", dependencies: ["Market", "NodeCrypto", "OrderBook"], path: "Tests/BookChecking"),
   .executableTarget(name: "BookCheck", dependencies: ["BookChecking", "OrderBook"], path: "Tests/BookCheck"),

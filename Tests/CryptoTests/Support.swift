@@ -29,15 +29,6 @@ func failure<Failure: Error>(of body: () throws(Failure) -> Void) -> Failure? {
   }
 }
 
-/// Calls `body` with the path of a new directory with mode 0700, which is removed afterwards.
-func inTemporaryDirectory(_ body: (String) throws -> Void) throws {
-  let url = FileManager.default.temporaryDirectory.appendingPathComponent("crypto-tests-\(UUID().uuidString)")
-  try FileManager.default.createDirectory(
-    at: url, withIntermediateDirectories: false, attributes: [.posixPermissions: 0o700])
-  defer { try? FileManager.default.removeItem(at: url) }
-  try body(url.path)
-}
-
 /// The names in `directory`, sorted.
 func names(in directory: String) -> [String] {
   ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()

@@ -29,10 +29,8 @@ package final class TemporaryDirectory: Sendable {
   }
 }
 
-/// Calls `body` with the path of a new directory, which is removed afterwards.
+/// Calls `body` with the path of a new directory with mode 0700, which is removed afterwards.
 package func inTemporaryDirectory(_ body: (String) throws -> Void) throws {
-  let url = FileManager.default.temporaryDirectory.appendingPathComponent("p2pnode-\(UUID().uuidString)")
-  try FileManager.default.createDirectory(at: url, withIntermediateDirectories: false)
-  defer { try? FileManager.default.removeItem(at: url) }
-  try body(url.path)
+  let directory = try TemporaryDirectory()
+  try withExtendedLifetime(directory) { try body(directory.path) }
 }
