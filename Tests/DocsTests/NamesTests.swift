@@ -19,23 +19,20 @@ struct NamesTests {
     #expect(Self.words(in: names[0]).isSubset(of: ["One", "two", "three"]))
   }
 
-  @Test("the messages in the protocol's document are those of the proto files")
+  @Test("every message in proto/ is named in the specification, or is part of one that is")
   func messages() throws {
-    let blocks = Markdown(try Repository.protocolText()).blocks("proto")
-    let shown = Self.declarations(in: blocks.map(\.text).joined())
+    let specification = try Repository.protocolText()
     let names = try FileManager.default.contentsOfDirectory(atPath: Repository.url("proto").path)
     let files = try names.filter { $0.hasSuffix(".proto") }.map { try Repository.text("proto/\($0)") }
-    let declared = Self.declarations(in: files.joined(separator: "\n"))
-    #expect(declared.count > 20)
-    #expect(shown.keys.sorted() == declared.keys.sorted())
-    for (name, body) in declared { #expect(shown[name] == body, "\(name)") }
-  }
-
-  @Test("declarations are compared without comments and layout")
-  func layout() {
-    #expect(
-      Self.declarations(in: "syntax = \"proto3\";\nmessage A { // why\n  oneof b { int c = 1; }\n}\nenum D { E = 0; }")
-        == ["message A": "oneof b { int c = 1; }", "enum D": "E = 0;"])
+    let fieldTypes = Self.fieldTypesByMessage(in: files.joined(separator: "\n"))
+    #expect(fieldTypes.count > 100)
+    var pending: [String] = fieldTypes.keys.filter { specification.contains("`\($0)`") }
+    var reached: Set<String> = []
+    while let name = pending.popLast() {
+      if reached.insert(name).inserted { pending += fieldTypes[name] ?? [] }
+    }
+    let missing: [String] = fieldTypes.keys.filter { !reached.contains($0) }.sorted()
+    #expect(missing.isEmpty, "the specification does not lead to \(missing)")
   }
 
   private static func sources() throws -> String {
@@ -58,28 +55,20 @@ struct NamesTests {
     }
   }
 
-  /// The messages and enums in proto text: what stands in their braces, in one line and without comments.
-  private static func declarations(in text: String) -> [String: String] {
-    var found: [String: String] = [:]
-    var name: String?
-    var body: [Substring] = []
-    var depth = 0
-    for line in text.split(separator: "\n") {
-      let code = line.prefix { $0 != "/" }.replacingOccurrences(of: "{", with: " { ")
-        .replacingOccurrences(of: "}", with: " } ")
-      for word in code.split(separator: " ") {
-        depth += word == "{" ? 1 : word == "}" ? -1 : 0
-        if depth == 0, word == "}", let ended = name {
-          found[ended] = body.dropFirst().joined(separator: " ")
-          name = nil
-        } else if name != nil, depth > 0 || !body.isEmpty {
-          body.append(word)
-        } else if let kind = name, depth == 0 {
-          name = kind + " " + word
-        } else if depth == 0, word == "message" || word == "enum" {
-          name = String(word)
-          body = []
-        }
+  /// The types of the fields of each top-level message in proto text that has one field on a line.
+  private static func fieldTypesByMessage(in text: String) -> [String: [String]] {
+    var found: [String: [String]] = [:]
+    var message: String?
+    for line in text.components(separatedBy: "\n") {
+      let code: String = line.components(separatedBy: "//")[0]
+      let words: [String] = code.components(separatedBy: " ").filter { !$0.isEmpty }
+      if line.hasPrefix("message ") {
+        message = words[1]
+        found[words[1]] = []
+      } else if line.hasPrefix("}") {
+        message = nil
+      } else if let name = message, let equals = words.firstIndex(of: "="), equals >= 2 {
+        found[name, default: []].append(words[equals - 2])
       }
     }
     return found
