@@ -89,7 +89,7 @@ final class AttackKeyPeer: TransportDelegate {
     connection.send(HandMadePeer.encoded(message), priority: .urgent)
   }
 
-  /// A message of a comparison that names these feeds, each with one entry. See "Compare" in protocol/MESSAGES.md.
+  /// A message of a comparison that names these feeds, each with one entry. See "Compare" in spec/MESSAGES.md.
   private static func claim(_ keys: ArraySlice<AttackKey>) -> HandMadePeer.Message {
     let headsOfAllAuthors: UInt8 = 0xC0
     let unlisted: UInt8 = 1
@@ -109,7 +109,7 @@ final class AttackKeyPeer: TransportDelegate {
 
   // MARK: Answering
 
-  /// The keys that a request names, in full or by their first bits. See "Fetch" in protocol/MESSAGES.md.
+  /// The keys that a request names, in full or by their first bits. See "Fetch" in spec/MESSAGES.md.
   private func keys(in fetch: WireFetch) -> [AttackKey] {
     func matches(_ prefix: UInt64, bits: UInt32) -> [AttackKey] {
       let shift = 64 - UInt64(bits)
