@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// Accounts: what two nodes sign for each other about money. docs/internals/PROTOCOL.md has the rules.
+/// Accounts: what two nodes sign for each other about money. spec/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

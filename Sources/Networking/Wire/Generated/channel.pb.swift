@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// Payment channels: what a renter and a provider sign about a deposit on a chain. docs/internals/PROTOCOL.md has the rules.
+/// Payment channels: what a renter and a provider sign about a deposit on a chain. spec/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// Claims on the proceeds of GPU hours: resales, revenue shares and pledges. docs/internals/PROTOCOL.md has the rules.
+/// Claims on the proceeds of GPU hours: resales, revenue shares and pledges. spec/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// Feeds: what a node signs and everybody stores. docs/internals/PROTOCOL.md has the rules; this file has the shapes.
+/// Feeds: what a node signs and everybody stores. spec/PROTOCOL.md has the rules; this file has the shapes.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// Invoices and credit notes, which a seller signs for one customer. docs/internals/PROTOCOL.md has the rules.
+/// Invoices and credit notes, which a seller signs for one customer. spec/PROTOCOL.md has the rules.
 /// Every text is a single line without control characters. Dates and months are in UTC.
 
 #if canImport(FoundationEssentials)

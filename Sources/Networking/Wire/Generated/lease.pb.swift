@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// Leases: what the two nodes of a settled trade sign for each other. Nothing of it is in a feed. docs/internals/PROTOCOL.md has the
+/// Leases: what the two nodes of a settled trade sign for each other. Nothing of it is in a feed. spec/PROTOCOL.md has the
 /// rules; this file has the shapes.
 
 #if canImport(FoundationEssentials)

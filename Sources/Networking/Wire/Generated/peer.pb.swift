@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// What two connected peers say to each other: one PeerMessage a frame. docs/internals/PROTOCOL.md has the rules.
+/// What two connected peers say to each other: one PeerMessage a frame. spec/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
@@ -472,7 +472,7 @@ public nonisolated struct WireHello: Sendable {
   /// the highest version of lease and account messages that the sender reads
   public var ledgerVersion: UInt32 = 0
 
-  /// bits from the lowest: bulletins, relay, history
+  /// bits from the lowest: bulletins, relay, history, interruptible hours, roll calls
   public var features: UInt32 = 0
 
   /// whether the sender may have lost entries that it had received
@@ -516,7 +516,7 @@ public nonisolated struct WireTree: Sendable {
   public init() {}
 }
 
-/// What the sender holds of the feeds, in parts of the space of authors; docs/internals/PROTOCOL.md has the form of `parts`.
+/// What the sender holds of the feeds, in parts of the space of authors; spec/PROTOCOL.md has the form of `parts`.
 public nonisolated struct WireCompare: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -544,7 +544,7 @@ public nonisolated struct WireCompare: Sendable {
   public init() {}
 }
 
-/// Asks for ranges of feeds: by full names, or by the first bits of them; docs/internals/PROTOCOL.md has the form of `short_ranges`.
+/// Asks for ranges of feeds: by full names, or by the first bits of them; spec/PROTOCOL.md has the form of `short_ranges`.
 public nonisolated struct WireFetch: Sendable {
   // SwiftProtobuf.Message conformance is added in an extension below. See the
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
@@ -993,7 +993,7 @@ public nonisolated struct WirePong: Sendable {
   /// Clears the value of `summary`. Subsequent reads from it will return its default value.
   public mutating func clearSummary() {self._summary = nil}
 
-  /// the sender's clock; only in the third network format
+  /// the sender's clock
   public var clockMs: UInt64 = 0
 
   public var unknownFields = SwiftProtobuf.UnknownStorage()

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// What nodes publish outside of their feeds: profiles, heartbeats, and proofs of broken leases. docs/internals/PROTOCOL.md has the rules.
+/// What nodes publish outside of their feeds: profiles, heartbeats, and proofs of broken leases. spec/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials
@@ -51,7 +51,7 @@ public nonisolated struct WireBulletin: Sendable {
     set {content = .brokenLease(newValue)}
   }
 
-  /// The third network format has these too.
+  /// its statement is an encoded Heartbeat
   public var heartbeat: WireAuthored {
     get {
       if case .heartbeat(let v)? = content {return v}
@@ -75,7 +75,7 @@ public nonisolated struct WireBulletin: Sendable {
     /// its statement is an encoded Profile
     case profile(WireAuthored)
     case brokenLease(WireBrokenLease)
-    /// The third network format has these too.
+    /// its statement is an encoded Heartbeat
     case heartbeat(WireAuthored)
     /// its statement is an encoded BulletinExtension
     case `extension`(WireAuthored)
@@ -335,7 +335,7 @@ public nonisolated struct WireProfileTerms: Sendable {
   /// as in SalesTerms
   public var earlyEnd: UInt32 = 0
 
-  /// bits from the lowest: bitcoin, lightning, token, bank, other
+  /// bits from the lowest: bitcoin, lightning, token, bank, other, Lightning invoices
   public var paymentKinds: UInt32 = 0
 
   /// none: the author takes no deposits

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// Relays and reachability checks. docs/internals/PROTOCOL.md has the rules.
+/// Relays and reachability checks. spec/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

@@ -8,7 +8,7 @@
 // For information on using the generated types, please see the documentation:
 //   https://github.com/apple/swift-protobuf/
 
-/// The envelopes for statements that nodes sign outside of their feeds. docs/internals/PROTOCOL.md has the rules.
+/// The envelopes for statements that nodes sign outside of their feeds. spec/PROTOCOL.md has the rules.
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

@@ -332,8 +332,8 @@ public struct OrderDocument: Codable, Hashable, Sendable {
   public var apart: Bool?
   /// What the feeds say of how the owner has kept its word.
   public var ownerRecord = RecordDocument()
-  /// Why the order is stale. `silent`: its owner has stopped its node, or has shown no sign of life for 90 seconds (10
-  /// minutes in format 3) with the default limits. `no_answer`: it recently did not answer this node.
+  /// Why the order is stale. `silent`: its owner has stopped its node, or has shown no sign of life for 10 minutes
+  /// with the default limits. `no_answer`: it recently did not answer this node.
   /// `false_checkpoint`: its feed contradicts itself.
   public var staleBecause: String?
   /// How this node's last lease with that provider has failed, within the last day.
