@@ -3,7 +3,7 @@ import NodeAPI
 import Testing
 
 extension NodeProcessTests {
-  /// The steps in `docs/guides/OPERATIONS.md`.
+  /// The steps in `docs/reference/RECOVERY.md`.
   @Suite("Backup, restore and move", .serialized, .timeLimit(.minutes(5)))
   struct BackupTests {
     private static let isRoot = geteuid() == 0

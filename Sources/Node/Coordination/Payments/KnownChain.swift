@@ -12,7 +12,7 @@ package struct KnownChain: Equatable, Sendable {
   /// The server that the chain's makers run, then PublicNode's; none if the owner has to name one.
   package let servers: [String]
   package let gasSymbol: String
-  /// A rough price of the chain's own currency in dollars. It only decides when a claim is worth its gas.
+  /// A rough price of the chain's own currency in dollars. It values gas, for its limits and for when to claim.
   package let gasRate: Int64
   /// What a transaction's hash is appended to.
   package let explorer: String
