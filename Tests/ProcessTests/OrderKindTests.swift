@@ -153,8 +153,8 @@ extension NodeProcessTests {
       try await agreement(of: [provider, renter])
       let depth: DepthDocument = try await renter.document("depth", "h100-sxm-80g for 6h")
       #expect(depth.rowMs == 3_600_000 && depth.gpus == 8)
-      // The first row is the rest of the present hour.
-      let hour = try #require(depth.hours.dropFirst().first)
+      // The first row is the rest of the present hour. Offers from its last seconds start too late to fill the second.
+      let hour = try #require(depth.hours.dropFirst(2).first)
       #expect(hour.endMs - hour.startMs == 3_600_000)
       #expect(hour.gpusOffered == 12 && hour.bestOfferMicros == 2_000_000 && hour.costMicros == 18_000_000, "\(depth)")
       #expect(hour.offers.map(\.gpus) == [6, 6] && hour.offers.map(\.orders) == [1, 1])
