@@ -33,7 +33,7 @@ struct Rehearsal {
     var generator = SplitMix64(seed: seed)
     var stories: [any Story] = [
       ShareStory(), LongRentalStory(), BookingStory(), WorkspaceStory(), KeptDiskStory(), JobStory(), BidStory(),
-      ServiceStory(), WeekendStory(),
+      ServiceStory(), WeekendStory(), ForwardStory(), MarketMakerStory(),
       EndingStory(), ForgottenRentalStory(), ExtendedRentalStory(), BillingStory(), RestStory(), RestoreStory(),
     ]
     if let only { stories.removeAll { "\(type(of: $0))" != only } }

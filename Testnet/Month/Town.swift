@@ -19,6 +19,8 @@ struct Town: Sendable {
   let investor: Computer
   /// A renter that is always on, and that nobody touches outside its own story.
   let student: Computer
+  /// A provider without a worker, which also runs a market maker.
+  let broker: Computer
   private let lab: NATLab
   private let image: String
   private let realStart: ContinuousClock.Instant = .now
@@ -28,7 +30,7 @@ struct Town: Sendable {
     image = try await WorkerProcess.makeImage()
     let folder = folder
     let clock = try TownClock(in: folder)
-    let lab = try NATLab(servers: 1, homes: 6, router: .randomising)
+    let lab = try NATLab(servers: 1, homes: 7, router: .randomising)
     func computer(_ name: String, on host: NATLab.Host, running other: String? = nil) throws -> Computer {
       try Computer(name, on: host, of: lab, program: other ?? program, clock: clock, in: folder)
     }
@@ -41,11 +43,12 @@ struct Town: Sendable {
     laptop = try computer("laptop", on: .home(3))
     investor = try computer("investor", on: .home(4))
     student = try computer("student", on: .home(5))
+    broker = try computer("broker", on: .home(6))
   }
 
   /// The homes whose owners look at the market every morning.
   var regulars: [Computer] { [garage, gamer, office, laptop, investor] }
-  var homes: [Computer] { regulars + [student] }
+  var homes: [Computer] { regulars + [student, broker] }
   var serverHost: String { lab.address(of: .server(0)) }
 
   func found() async throws {

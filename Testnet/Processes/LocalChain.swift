@@ -13,7 +13,10 @@ public final class LocalChain: Sendable {
   /// The usual id of a chain for development.
   public static let standardID: Int64 = 31337
 
-  private static let root = URL(fileURLWithPath: #filePath + "/../../..").standardized.path
+  /// The checkout that this was built from.
+  public static let root = URL(fileURLWithPath: #filePath + "/../../..").standardized.path
+  /// The Python that has the packages of the chain and of the tests.
+  public static let python = root + "/.build/python/bin/python3"
   private static let timeout = Duration.seconds(180)
 
   /// The chain's id.
@@ -43,7 +46,7 @@ public final class LocalChain: Sendable {
     let errors = ProcessLog(path: log)
     let output = ProcessLog(path: log + ".ready")
     unlink(output.path)
-    let command = launcher + [Self.root + "/.build/python/bin/python3", Self.root + "/Testnet/Chain/chain.py"]
+    let command = launcher + [Self.python, Self.root + "/Testnet/Chain/chain.py"]
     let process = try ChildProcess(
       executable: command[0],
       arguments: command.dropFirst() + ["--chain-id", "\(id)", "--host", host] + (isPublic ? [] : ["--private"]),
