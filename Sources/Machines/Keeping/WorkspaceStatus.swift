@@ -98,7 +98,8 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     filesLostMs = lease.filesLostMs
     state = .waiting
     isEmptied = true
-    if isRestored { noteRefill() }
+    // A damaged status has forgotten the restore.
+    if isRestored || lease.readyMs != nil { noteRefill() }
   }
 
   /// The warning for a lease whose machine has to get the files again.

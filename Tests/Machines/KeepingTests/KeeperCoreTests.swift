@@ -166,6 +166,19 @@ struct KeeperCoreTests {
     #expect(keeper.machineEpoch == 1000)
   }
 
+  @Test("lost files leave a warning, even if the status that knew of their restore is damaged")
+  func lostFilesAndStatus() {
+    var keeper = running()
+    keeper.lease.readyMs = 0
+    keeper.hasMarker = false
+    keeper.lease.filesLostMs = keeper.time
+    keeper.loseStatus()
+    var core = KeeperCore(keeper.stored)
+    var effects: [KeeperEffect] = []
+    core.handle(.lease(keeper.lease), now: .init(keeper.time), into: &effects)
+    #expect(core.status.warnsOfRefill)
+  }
+
   @Test("logins wait for lost files for as long as transfers fail")
   func lostFilesWithoutPath() {
     var keeper = running()
