@@ -149,7 +149,7 @@ struct LedgerSimulationTests {
   @Test("a dead disk loses no money and changes no machine, whichever side has it")
   func restores() {
     var coverage = Coverage()
-    for seed: UInt64 in [2, 13, 19, 20, 22] {
+    for seed: UInt64 in [2, 13, 19, 20, 22, 3_240_945_442] {
       let run = LedgerSimulation(seed: seed, scenario: .restores)
       #expect(run.violations == [], "simulate ledger --scenario restores --trace \(seed)")
       coverage.add(run.coverage)

@@ -37,6 +37,9 @@ struct DeadDisk {
     }
     if let provider, let machine = provider.machine {
       provider.settings.policy.earlyEnd = settings.policy.earlyEnd
+      // Its node is still running if another move has taken the run's one restore.
+      provider.node?.post(.policy(provider.settings.policy))
+      provider.node?.leases.publishListing()
       provider.settings.standing = settings.standing
       world.did(.machine, by: provider, "loses its worker's disk, and again \(provider.settings)")
       machine.loseDisk()
