@@ -4,8 +4,10 @@ import NodeCrypto
 
 /// The hours that bids would buy if their providers had been paid.
 package struct PlannedPurchases: Sendable {
-  /// Those of the bids in the book.
-  private var resting: [PlannedPurchase] = []
+  /// What a bid in the book would buy.
+  package typealias RestingPlan = (purchases: [PlannedPurchase], expiry: Timestamp)
+
+  private var resting: [RestingPlan] = []
   package var slowProviders = SlowProviders()
   /// Those of the bids that wait to be placed, by a ticket.
   private var waiting: [Int: [PlannedPurchase]] = [:]
@@ -13,9 +15,13 @@ package struct PlannedPurchases: Sendable {
 
   package init() {}
 
-  package var all: [PlannedPurchase] { resting + waiting.sorted { $0.key < $1.key }.flatMap(\.value) }
+  package var all: [PlannedPurchase] {
+    resting.flatMap(\.purchases) + waiting.sorted { $0.key < $1.key }.flatMap(\.value)
+  }
 
-  package mutating func add(_ purchases: [PlannedPurchase]) -> Int {
+  package mutating func add(_ purchases: [PlannedPurchase], now: Timestamp) -> Int {
+    // The deposit for this bid must not also cover one that has expired since the last look at the book.
+    resting.removeAll { $0.expiry <= now }
     nextTicket += 1
     waiting[nextTicket] = purchases
     return nextTicket
@@ -24,9 +30,10 @@ package struct PlannedPurchases: Sendable {
   package mutating func remove(ticket: Int) { waiting[ticket] = nil }
 
   /// - Returns: whether the wallets have something new to cover.
-  package mutating func replaceResting(with planned: [PlannedPurchase], now: Timestamp) -> Bool {
+  package mutating func replaceResting(with plans: [RestingPlan], now: Timestamp) -> Bool {
+    let planned = plans.flatMap(\.purchases)
     for purchase in planned { slowProviders.noteWaiting(for: purchase.provider, now: now) }
-    return exchange(&resting, with: planned) != planned && !planned.isEmpty
+    return exchange(&resting, with: plans).flatMap(\.purchases) != planned && !planned.isEmpty
   }
 
   /// The ledger counts hours once they are bought, so they must not count here as well.

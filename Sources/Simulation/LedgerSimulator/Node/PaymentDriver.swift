@@ -24,7 +24,7 @@ final class PaymentDriver {
     let planned = choose(for: bid, isApart: false)
     guard !node.ledger.uncovered(planned, now: world.time).isEmpty else { return place() }
     for purchase in planned { node.ask(purchase.provider) }
-    let ticket = purchases.add(planned)
+    let ticket = purchases.add(planned, now: world.time)
     node.wallets?.wake(after: 1000)
     updatePrepayments()
     node.after(20_000) { [self] in
@@ -36,11 +36,11 @@ final class PaymentDriver {
 
   func coverRestingBids() {
     let bids = node.market.ask { $0.restingBids(now: world.time) }
-    let planned = bids.flatMap { choose(for: $0.bid, isApart: $0.isApart) }
-    let isNew = purchases.replaceResting(with: planned, now: world.time)
+    let plans = bids.map { (purchases: choose(for: $0.bid, isApart: $0.isApart), expiry: $0.bid.expiry) }
+    let isNew = purchases.replaceResting(with: plans, now: world.time)
     updatePrepayments()
     guard isNew else { return }
-    for purchase in planned { node.ask(purchase.provider) }
+    for purchase in plans.flatMap(\.purchases) { node.ask(purchase.provider) }
     node.wallets?.wake()
   }
 

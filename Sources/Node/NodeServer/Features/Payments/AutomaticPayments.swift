@@ -88,7 +88,7 @@ final class AutomaticPayments: NodeFeature {
     choice = await choose(for: bid, isApart: isApart)
     if choice.purchases.isEmpty, let refusal = choice.refusal { return .refused(refusal) }
 
-    let ticket = changePurchases { $0.add(choice.purchases) }
+    let ticket = changePurchases { $0.add(choice.purchases, now: now) }
     defer { changePurchases { $0.remove(ticket: ticket) } }
     var state = Prepayment.made
     await ledger.changes.waitUntil(atMost: Self.timeout) {
@@ -114,10 +114,10 @@ final class AutomaticPayments: NodeFeature {
     // Money that is locked for the best offer of a partial book may never be used.
     guard isOn, await node.read({ core, _ in core.hasWholeBook }) else { return }
     let bids = await node.read { core, now in Array(core.restingBids(now: now).suffix(Self.maximumRestingBids)) }
-    var planned: [PlannedPurchase] = []
-    for (bid, isApart) in bids { planned += await choose(for: bid, isApart: isApart).purchases }
-    guard changePurchases({ $0.replaceResting(with: planned, now: now) }) else { return }
-    await ledger.ask(Set(planned.map(\.provider)), opens: false)
+    var plans: [PlannedPurchases.RestingPlan] = []
+    for (bid, isApart) in bids { plans.append((await choose(for: bid, isApart: isApart).purchases, bid.expiry)) }
+    guard changePurchases({ $0.replaceResting(with: plans, now: now) }) else { return }
+    await ledger.ask(Set(plans.flatMap(\.purchases).map(\.provider)), opens: false)
   }
 
   private func noteSales(by providers: [NodeID]) {
