@@ -52,6 +52,19 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("on the socket, a mistyped token does not get the owner's rights")
+    func mistypedToken() async throws {
+      try await withListener { node, _ in
+        for token in ["", "2pt_0", "wrong"] {
+          var client = node.client
+          client.token = token
+          let error = await #expect(throws: NodeClientError.self) { try await client.call(API.status) }
+          guard case .problem(let problem)? = error else { throw try #require(error) }
+          #expect(problem.status == 401)
+        }
+      }
+    }
+
     @Test("without the right token all paths get the same refusal, whether they exist or not")
     func token() async throws {
       try await withListener { _, listener in

@@ -24,7 +24,7 @@ class LocalNode:
     def __init__(self, token: str | None, data: str | os.PathLike[str] | None, program: str) -> None:
         self._program = program
         self._directory = Path(data or os.environ.get("P2PNODE_DATA") or "~/.p2pnode").expanduser().absolute()
-        self._token = token or os.environ.get("P2PNODE_TOKEN")
+        self._token = os.environ.get("P2PNODE_TOKEN") if token is None else token
 
     def run(self, name: str, words: list[str]) -> Any:
         """The JSON document of a command."""
@@ -43,7 +43,8 @@ class LocalNode:
 
     def _request(self, method: str, path: str, body: Document | None, key: str | None) -> str:
         headers = {"Content-Type": "application/json"} | ({"Idempotency-Key": key} if key else {})
-        if self._token:
+        # The node refuses an empty token, which must not pass for the owner.
+        if self._token is not None:
             headers["Authorization"] = f"Bearer {self._token.strip()}"
         with contextlib.closing(http.client.HTTPConnection("localhost")) as connection:
             connection.sock = socket.socket(socket.AF_UNIX)
@@ -75,7 +76,7 @@ class LocalNode:
 
     def _environment(self, token: str | None) -> dict[str, str]:
         inherited = {name: value for name, value in os.environ.items() if name != "P2PNODE_TOKEN"}
-        return inherited | {"P2PNODE_DATA": str(self._directory)} | ({"P2PNODE_TOKEN": token} if token else {})
+        return inherited | {"P2PNODE_DATA": str(self._directory)} | ({} if token is None else {"P2PNODE_TOKEN": token})
 
     def _run(self, words: list[str], token: str | None, text: str = "") -> subprocess.CompletedProcess[str]:
         line = [self._program, *words]

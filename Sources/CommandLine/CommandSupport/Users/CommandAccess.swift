@@ -29,7 +29,7 @@ package enum CommandAccess {
     }
     guard let secret = InheritedToken.secret, self != .internal, name != "help" else { return }
     let variable = InheritedToken.variable
-    // On the node's socket anything else would count as the owner.
+    // Some commands do not ask the node, which would refuse it.
     guard secret.hasPrefix(TokenSecret.prefix) else {
       throw CommandFailure(
         "\(variable) must start with \(TokenSecret.prefix). Set it to the secret that `p2pnode token create` prints")

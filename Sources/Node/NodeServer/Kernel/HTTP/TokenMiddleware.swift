@@ -71,8 +71,10 @@ struct TokenMiddleware: RouterMiddleware {
       try tokens.check(name: name)
       return name
     }
-    guard let secret = request.apiToken else { return nil }
-    return try tokens.name(of: secret)
+    if let secret = request.apiToken { return try tokens.name(of: secret) }
+    // The owner sends nothing on the socket, so a mistyped token must not get the owner's rights there.
+    guard connections != nil || request.headers[.authorization] == nil else { throw Problem.unauthorized }
+    return nil
   }
 }
 
