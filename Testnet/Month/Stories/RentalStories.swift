@@ -148,7 +148,8 @@ struct EndingStory: Story {
         try require(lease.isOver && lease.costMicros ?? .max < 50_000, "lease \(name) has not ended cheaply")
       }
     }
-    try challenge.check(file: "\(laptop.data)/workspaces/notes/files/answer")
+    // The last save follows the end.
+    try await retrying { try challenge.check(file: "\(laptop.data)/workspaces/notes/files/answer") }
   }
 }
 
