@@ -39,6 +39,18 @@ struct CreditTests {
     #expect(shop.core.accounts.strangerBudget.spentMicros >= spent)
   }
 
+  @Test("a bill for the whole window forgives no stranger the hours that its paused lease has held")
+  func pauseBeforeWholeBill() {
+    var shop = Shop { $0.earlyEnd = .wholeWindow }
+    let sale = shop.sell(minutes: 24 * 60)
+    shop.run(to: 340)
+    let spent = shop.core.accounts.strangerBudget.spentMicros
+    #expect(shop.state(sale) == .paused && spent > 22 * dollar)
+    shop.run(to: 420)
+    #expect(shop.core.leases.lease(sale.trade)?.record.hasEnd == true)
+    #expect(shop.core.accounts.strangerBudget.spentMicros >= spent)
+  }
+
   @Test("the limit applies across leases, and none gets a notice period of its own")
   func manyLeases() {
     var shop = Shop { $0.rules.coverWithinMilliseconds = 30 * day }
