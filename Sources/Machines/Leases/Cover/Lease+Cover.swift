@@ -124,8 +124,8 @@ extension Lease {
     if let stop = notes.stop {
       // What is owed for the rest of the window does not make up for hours that cannot be resold.
       billed = min(billed, sale.gpuSeconds(from: start, to: stop.seen))
-      // The bill of an abandoned lease includes its pause, which no credit has covered.
-      if commitment.abandonedGPUSeconds > 0 { billed = min(billed, record.agreedReading?.reading.gpuSeconds ?? 0) }
+      // The bill of an abandoned lease includes its pause, which no credit has covered, and does not tell it apart.
+      if commitment.abandonedGPUSeconds > 0 { billed = 0 }
       let slots = max(0, stop.seen + rules.saleLeadMilliseconds - start + rules.slotMilliseconds - 1)
       until = record.isInterrupted ? stop.seen : start + slots / rules.slotMilliseconds * rules.slotMilliseconds
     } else if record.hasEnd {
