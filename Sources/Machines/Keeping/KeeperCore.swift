@@ -155,9 +155,7 @@ package struct KeeperCore: RunnerCore {
     // Only the machine knows for certain whether a restore has finished, and released the start command.
     guard !lease.isOver || lease.fetchEndMs != nil else {
       let loss = "the provider no longer has the files of lease \(lease.name)"
-      // A damaged status has forgotten the restore.
-      let mayHaveWork = status.isRestored || lease.readyMs != nil
-      return stop(problem: mayHaveWork ? loss : nil, into: &effects)
+      return stop(problem: status.mayBeRestored(on: lease) ? loss : nil, into: &effects)
     }
     guard status.state != .stopping || transferPause.isOver(now: now) || isLastChance(now: now) else { return }
     // The end breaks a save that is under way, which says nothing about the last one.

@@ -98,9 +98,11 @@ package struct WorkspaceStatus: Codable, Equatable, Sendable {
     filesLostMs = lease.filesLostMs
     state = .waiting
     isEmptied = true
-    // A damaged status has forgotten the restore.
-    if isRestored || lease.readyMs != nil { noteRefill() }
+    if mayBeRestored(on: lease) { noteRefill() }
   }
+
+  /// A damaged status has forgotten the restore, so any lease that has been ready counts.
+  func mayBeRestored(on lease: LeaseDocument) -> Bool { isRestored || lease.readyMs != nil }
 
   /// The warning for a lease whose machine has to get the files again.
   package var refillWarning: String {
