@@ -16,6 +16,7 @@ from unittest import mock
 from p2pnode import Refused, project, proxies, secret_files, ssh
 from p2pnode.commands import RemoteCommand
 from p2pnode.front import Front
+from p2pnode.local import LocalNode
 from p2pnode.login import Login
 from p2pnode.names import FileSystem, local_paths
 
@@ -190,6 +191,13 @@ class PackageTests(unittest.TestCase):
         released = Path(__file__).resolve().parents[2] / "Fixtures/d9244673/client"
         shutil.copytree(released, self.home / ".p2pnode-client")
         self.assertRegex(Login.find().link, r"^http://127\.0\.0\.1:8080/#token=p2pt_315d0b50")
+
+    def test_an_empty_token_is_passed_on(self):
+        program = self.home / "program"
+        program.write_text('#!/bin/sh\necho "[\\"${P2PNODE_TOKEN-unset}\\"]"\n')
+        program.chmod(0o755)
+        self.assertEqual(LocalNode("", self.home, str(program)).run("status", []), [""])
+        self.assertEqual(LocalNode(None, self.home, str(program)).run("status", []), ["unset"])
 
     def test_the_version_needs_no_login(self):
         line = [sys.executable, "-m", "p2pnode", "--version"]

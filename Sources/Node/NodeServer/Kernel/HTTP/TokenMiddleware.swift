@@ -73,7 +73,11 @@ struct TokenMiddleware: RouterMiddleware {
     }
     if let secret = request.apiToken { return try tokens.name(of: secret) }
     // The owner sends nothing on the socket, so a mistyped token must not get the owner's rights there.
-    guard connections != nil || request.headers[.authorization] == nil else { throw Problem.unauthorized }
+    guard connections != nil || request.headers[.authorization] == nil else {
+      var problem = Problem.unauthorized
+      problem.detail = "send a secret that `p2pnode token create` has printed, or as the owner no Authorization header"
+      throw problem
+    }
     return nil
   }
 }
