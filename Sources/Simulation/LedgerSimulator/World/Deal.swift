@@ -64,8 +64,9 @@ final class Deal: CustomStringConvertible {
   /// The most hours that holding it until a moment can cost, by the manual's rule.
   func heldHours(until end: Timestamp) -> Timetable {
     let rules = provider.settings.policy.rules
-    // The nodes count from the proposal, which is made a little before the sale.
-    let heldMilliseconds = min(end, terms.start) - soldAt + rules.saleLeadMilliseconds - 10 * .minute
+    // Holding counts from the proposal. The signed terms show its time, however late the sale becomes known.
+    let proposedAt = terms.deadline - rules.saleLeadMilliseconds
+    let heldMilliseconds = min(end, terms.start) - proposedAt - 10 * .minute
     return sale.hours.part(to: terms.start + max(0, terms.tier == .firm ? heldMilliseconds : 0))
   }
 
