@@ -40,7 +40,8 @@ extension AccountCore {
     var credit = CreditDocument(
       limitMicros: stated.limitMicros, pauseAfterMs: stated.pauseAfterMilliseconds,
       endAfterMs: stated.endAfterMilliseconds)
-    credit.earlyEnd = EarlyEndDocument(stated.terms?.earlyEnd ?? .wholeWindow)
+    // Without a worker, nothing measures the time used.
+    credit.earlyEnd = stated.terms.flatMap { $0.isMetered ? EarlyEndDocument($0.earlyEnd) : nil } ?? .window
     credit.admission = stated.terms.map { AdmissionDocument($0.admission) }
     credit.coverWithinMs = stated.terms?.coverWithinMilliseconds
     document.credit = credit

@@ -85,7 +85,8 @@ package struct ProviderListing: Sendable {
   private static func terms(_ policy: MoneyPolicy, strangers: CreditLimits.Allowance) -> ProfileTerms {
     let hasCredit = strangers == .any
     return ProfileTerms(
-      requiresCover: !hasCredit, creditMicros: hasCredit ? policy.strangerMicros : 0, earlyEnd: policy.earlyEnd,
+      requiresCover: !hasCredit, creditMicros: hasCredit ? policy.strangerMicros : 0,
+      earlyEnd: policy.hasWorker ? policy.earlyEnd : .wholeWindow,
       paymentKinds: Set(policy.methods.map { ProfileTerms.PaymentKind($0) }))
   }
 }

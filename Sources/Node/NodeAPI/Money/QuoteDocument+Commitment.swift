@@ -3,6 +3,7 @@ import Market
 extension QuoteDocument.Piece {
   /// What ending the hours early costs, as their provider states it.
   public var earlyEnd: EarlyEndDocument {
+    guard delivery != .byHand else { return .window }
     guard interruptible == nil else { return .used }
     return account?.credit?.earlyEnd ?? (terms?.earlyEnd == .timeUsed ? .used : .window)
   }
@@ -11,7 +12,7 @@ extension QuoteDocument.Piece {
   package mutating func noteCommitment(freeMs: TimeSpan, nowMs: Timestamp) {
     let heldMs = startMs - nowMs - freeMs
     guard interruptible == nil, heldMs > 0 else { return }
-    let owedMs = earlyEnd == .used && delivery != .byHand ? heldMs : endMs - startMs
+    let owedMs = earlyEnd == .used ? heldMs : endMs - startMs
     freeToCancelMs = freeMs
     commitmentMicros = allParts.reduce(0) { micros, part in
       let length = max(0, min(startMs + owedMs, part.endMs) - part.startMs)

@@ -133,7 +133,6 @@ extension DocumentText {
   }
 
   private func leavingTerms(_ piece: QuoteDocument.Piece) -> String {
-    piece.commitmentNote(currency: currency)
-      ?? (piece.delivery == .byHand ? EarlyEndDocument.window : piece.earlyEnd).text
+    piece.commitmentNote(currency: currency) ?? piece.earlyEnd.text
   }
 }

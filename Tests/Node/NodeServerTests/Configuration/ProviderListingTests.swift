@@ -106,8 +106,8 @@ struct ProviderListingTests {
     publish()
     #expect(
       profile.terms
-        == ProfileTerms(requiresCover: false, creditMicros: 20_000_000, earlyEnd: .timeUsed, paymentKinds: []))
-    policy.earlyEnd = .timeUsed
+        == ProfileTerms(requiresCover: false, creditMicros: 20_000_000, earlyEnd: .wholeWindow, paymentKinds: []))
+    policy.hasWorker = true
     policy.methods = [PaymentMethod(.other, address: "cash", currency: "USD")]
     publish(strangers: .upTo(micros: 7))
     #expect(

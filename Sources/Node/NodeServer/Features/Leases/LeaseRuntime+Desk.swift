@@ -172,7 +172,8 @@ extension LeaseRuntime: LeaseDesk {
       let advice =
         sale.terms.provider == own
         ? "arrange this with its buyer; `correct` or `waive` lowers its bill"
-        : "arrange this with the provider directly. `end` works only in the first minutes, and not after `resell`"
+        : "arrange this with the provider directly. `end` works only in the first minutes after the trade, before "
+          + "its hours begin, and not after `resell`"
       throw .notNow("lease \(lease.short()) is delivered manually; \(advice)")
     }
     guard !known.state(now: clock.now).isOver else { throw .over(lease) }
