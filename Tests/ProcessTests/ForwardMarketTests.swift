@@ -119,6 +119,30 @@ struct ForwardMarketTests {
     try await buyer.account("it is paid") { $0.agreed.paidMicros == micros && $0.agreed.netMicros == 0 }
   }
 
+  @Test("no view promises billing by use, and the seller hears of a cancellation")
+  func cancelling() async throws {
+    try await TestMarket.with { market in
+      let (seller, buyer) = (try market.node("seller"), try market.node("buyer"))
+      try await start([buyer, seller])
+      let _: OrderDocument = try await seller.document("offer", "2 h100-sxm-80g at 2 \(days(1..<2))")
+      let _: OrderDocument = try await buyer.document("bid", "1 h100-sxm-80g at 2 \(days(1..<2))")
+      try await buyer.account("the seller has stated its terms") { $0.credit?.earlyEnd == .window }
+      let lease = try #require(try await buyer.client.call(API.holdings).first).lease
+      for words in [["quote", "1 h100-sxm-80g \(days(1..<2))"], ["lease", lease]] {
+        try await eventually("`\(words[0])` names the whole price") {
+          let text = try await buyer.command(words[0], words[1]).output
+          return text.contains("ending early costs the whole lease") && !text.contains("the time used")
+        }
+      }
+
+      #expect(try await buyer.command("end", lease, "--yes").isSuccess)
+      try await eventually("the cancellation is news") {
+        try await seller.client.call(API.news).contains { $0.kind == .ended }
+      }
+      #expect(try await !buyer.client.call(API.news).contains { $0.kind == .ended })
+    }
+  }
+
   @Test("a node that starts paused sells nothing until it resumes")
   func paused() async throws {
     try await TestMarket.with { market in

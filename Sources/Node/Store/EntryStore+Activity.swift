@@ -56,8 +56,15 @@ public struct StoredActivity: Sendable {
     self.time = time
   }
 
-  /// The owner knows of its own commands, and standing offers expire all the time.
-  var isNews: Bool { kind == .filled || kind == .notice || (kind == .expired && terms?.side == .bid) }
+  /// The owner knows of its own commands. Standing offers expire all the time, and running leases often end early.
+  var isNews: Bool {
+    switch kind {
+    case .filled, .notice: true
+    case .expired: terms?.side == .bid
+    case .ended: terms.map { $0.side == .offer && time < $0.hours.lowerBound } == true
+    case .placed, .amended, .cancelled: false
+    }
+  }
 }
 
 /// The log of activity, whose rows are numbered in the order of their commits.

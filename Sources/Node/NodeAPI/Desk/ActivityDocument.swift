@@ -85,7 +85,7 @@ public struct NewsMarkDocument: Codable, Hashable, Sendable {
 extension API {
   /// The log of activity.
   public static let activity: APIRoute<NoBody, [ActivityDocument]> = APIRoute(.get, "activity", access: .token)
-  /// The fills, expired bids and notices that have not been read.
+  /// The fills, expired bids, cancelled sales and notices that have not been read.
   public static let news: APIRoute<NoBody, [ActivityDocument]> = APIRoute(.get, "news")
   /// Marks news as read.
   public static let markNews: APIRoute<NewsMarkDocument, NewsMarkDocument> = APIRoute(

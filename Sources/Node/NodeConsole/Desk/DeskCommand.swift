@@ -152,8 +152,8 @@ struct NewsDeclaration: CommandDeclaration {
   let usage: String = "news [all]"
   let summary: String = "What happened while I was away?"
   let details: String = """
-    Shows the fills, expired bids and notices that you have not read, and marks them
-    as read. With all, it shows the last 100 events, also your own commands.
+    Shows your unread fills, expired bids, cancelled sales and notices, and marks
+    them as read. With all, it shows the last 100 events, also your own commands.
 
     Example: news
     """

@@ -41,7 +41,7 @@ extension DocumentText {
   /// What the console says of unread news when it opens; nil without any.
   package func headline(_ news: [ActivityDocument]) -> String? {
     let nouns: KeyValuePairs<ActivityDocument.Kind, String> = [
-      .filled: "fill", .expired: "expired bid", .notice: "notice",
+      .filled: "fill", .expired: "expired bid", .ended: "cancelled sale", .notice: "notice",
     ]
     let counts = nouns.map { kind, noun in (count: news.count { $0.kind == kind }, noun: noun) }.filter { $0.count > 0 }
     guard !counts.isEmpty else { return nil }
