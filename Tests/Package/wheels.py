@@ -13,6 +13,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+from console import use_console
 from market import Market, Provider, wait_for
 from renting import SOLVE, Challenge
 
@@ -35,15 +36,16 @@ class User:
         with (root / "etc/passwd").open("a") as accounts:
             accounts.write(f"{name}:x:{number}:{number}::/home/{name}:/bin/bash\n")
 
-    def attempt(self, line: str) -> subprocess.CompletedProcess[str]:
+    def words(self, line: str) -> list[str]:
         home = f"/home/{self.name}"
         variables = [f"HOME={home}", f"PATH={home}/venv/bin:/usr/bin", f"P2PNODE_PASSPHRASE={PASSPHRASE}"]
         # The mount of /proc ends with the processes that use it.
         enter = ["unshare", "--mount-proc", f"--root={self.root}", f"--wd={home}"]
         enter += [f"--setuid={self.number}", f"--setgid={self.number}", "/usr/bin/env", "-i", *variables]
-        return subprocess.run(
-            [*enter, "bash", "-ec", line], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300
-        )
+        return [*enter, "bash", "-ec", line]
+
+    def attempt(self, line: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(self.words(line), stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
 
     def run(self, line: str) -> str:
         finished = self.attempt(line)
@@ -116,6 +118,7 @@ def main(program: Path, root: Path) -> None:
         market = Market(program, Path(folder))
         try:
             join(owner, Provider(market, "provider", ["credit: {early_end: used}"]))
+            use_console(owner.words("TERM=xterm p2pnode desk"))
             rent(owner)
             launch(owner)
             use_team(owner, member)
