@@ -36,7 +36,7 @@ public nonisolated enum WireTimeInForce: SwiftProtobuf.Enum, Swift.CaseIterable 
   /// takes what it can at once; the rest is cancelled
   case ioc // = 1
 
-  /// all of it at once in one trade, or nothing
+  /// all of it at once, or nothing
   case fok // = 2
   case UNRECOGNIZED(Int)
 
@@ -388,7 +388,7 @@ public nonisolated struct WireOffer: @unchecked Sendable {
   // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
   // methods supported on all messages.
 
-  /// position in the genesis file's list, from 0
+  /// its index among the market's classes
   public var gpuClass: UInt32 {
     get {_storage._gpuClass}
     set {_uniqueStorage()._gpuClass = newValue}
@@ -1142,7 +1142,7 @@ public nonisolated struct WireTerms: @unchecked Sendable {
     set {_uniqueStorage()._taker = newValue}
   }
 
-  /// the class's id in the genesis file
+  /// the class's id
   public var gpuClass: String {
     get {_storage._gpuClass}
     set {_uniqueStorage()._gpuClass = newValue}

@@ -819,7 +819,7 @@ public nonisolated struct WireBulletins: Sendable {
     set {message = .answer(newValue)}
   }
 
-  /// the sum of all names that the sender holds
+  /// the sum of all names that the sender holds, except heartbeats
   public var digest: UInt64 {
     get {
       if case .digest(let v)? = message {return v}
@@ -873,7 +873,7 @@ public nonisolated struct WireBulletins: Sendable {
     case request(WireWords)
     /// to a request, even if it is empty
     case answer(WireBulletinAnswer)
-    /// the sum of all names that the sender holds
+    /// the sum of all names that the sender holds, except heartbeats
     case digest(UInt64)
     /// the same for each of 64 buckets
     case sums(WireWords)
