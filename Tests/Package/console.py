@@ -9,8 +9,8 @@ def use_console(words, **options):
     terminal.expect("h100-sxm-80g")
     terminal.expect(">")
     # Only the line editor completes the command.
-    terminal.type("calend\t--json")
-    terminal.expect('"rows"')
+    terminal.type("class\t--json")
+    terminal.expect('"h100-sxm-80g"')
     terminal.type("exit")
     status = terminal.close(waits=True)
     assert status == 0, f"the console has ended with {status}:\n{terminal.text}"
