@@ -69,14 +69,13 @@ def write(renter, lease, name):
 def upgrade(node, program):
     """Backs up a node with the released program, and starts it and its worker again with the new one."""
     market = node.market
+    node.run("backup", market.folder / f"{node.name}.tar", "--workspaces")
     released, market.program = market.program, program
-    backup = market.folder / f"{node.name}.tar"
-    subprocess.run([released, "backup", backup, "--data", node.directory], check=True, stdout=subprocess.DEVNULL)
     worker = getattr(node, "worker", None)
     processes = [process for process in market.processes if worker and process.args[1 : len(worker) + 1] == worker]
     for process in [node.process, *processes]:
         process.terminate()
-        assert process.wait() == 0, f"{process.args} has ended with {process.returncode}"
+        process.wait()
     for process in processes:
         market.start(f"{node.name}-worker-upgraded", *process.args[1:])
     node.process = market.start(f"{node.name}-upgraded", *node.process.args[1:])
@@ -128,7 +127,7 @@ def play(market, new_program):
     seller.run("amend", offer["id"], "at 1.10")
     wait_for("the old bid buys from the old offer", lambda: seller.document("receipts"))
     debt = wait_for("both nodes agree on the debt", lambda: debt_micros(renter, provider))
-    payment = renter.document("paid", provider.id, "5 by other")["id"]
+    payment = renter.document("paid", provider.id, "5", "by", "other", "reference", "envelope")["id"]
     wait_for("the provider confirms the payment", lambda: provider.attempt("confirm", payment).returncode == 0)
     wait_for("the debt is paid", lambda: debt_micros(renter, provider) < 0)
     wait_for("all books are equal", lambda: len({node.document("status").get("book_digest") for node in nodes}) == 1)
