@@ -14,7 +14,7 @@ struct Pulse: Sendable {
   private var probe: Timestamp?
   /// The time of another node's probe that is still to be answered.
   private var unanswered: Timestamp?
-  /// Whether the peers still hold the goodbye of an earlier process.
+  /// Whether the peers may still go by the goodbye of an earlier process.
   private var isThoughtGone: Bool = false
   private(set) var hasSaidGoodbye: Bool = false
 
@@ -29,6 +29,8 @@ struct Pulse: Sendable {
   mutating func makeProbe(now: Timestamp) -> Heartbeat {
     let time = nextTime(now: now)
     probe = time
+    // It replaces a goodbye before this process can hear of that.
+    isThoughtGone = true
     return .probe(at: time)
   }
 

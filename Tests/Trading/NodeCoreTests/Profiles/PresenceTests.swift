@@ -44,6 +44,18 @@ struct PresenceTests {
     #expect(try seller() == cheap.nodeID)
   }
 
+  @Test("a provider that was stopped for a restore is back as soon as it may write")
+  func restored() throws {
+    cheap.post(.stop)
+    network.run(for: 1000)
+    cheap.crash(commitSurvives: true)
+    cheap.storeOrigin = .copied
+    cheap.start()
+    try #require(network.run(for: 120_000) { cheap.core?.state == .running })
+    #expect(network.run(for: 3000) { staleness == nil })
+    #expect(try seller() == cheap.nodeID)
+  }
+
   @Test("a bid proposes nothing to a provider that is off, although its heartbeat is fresh")
   func switchedOff() throws {
     cheap.crash(commitSurvives: true)
