@@ -129,6 +129,21 @@ extension NodeProcessTests {
       }
     }
 
+    @Test("hours that ccba8330 has sold without a worker promise no bill while they run")
+    func unbilledTrade() async throws {
+      try await TestMarket.with { market in
+        let released = try await ReleasedNode("renter", of: .ofCcba8330, in: market)
+        try released.launch(daysLater: 5, hoursLater: 18)
+        let line = try await eventually("the account lists the trade") {
+          let seller = try await released.node.client.trades(.mine).first { $0.id.short(4) == "e6e6" }?.provider
+          guard let seller else { return AccountLineDocument?.none }
+          return try await released.node.client.call(API.account, seller).lines.first { $0.id.hasPrefix("e6e6") }
+        }
+        #expect(line.text.hasSuffix("not billed"))
+        #expect(try await released.node.command("confirm", "e6e6").error.contains("`correct`"))
+      }
+    }
+
     @Test("a lease that the node no longer lists is found by its charge, and rentals are listed as JSON")
     func forgottenLease() async throws {
       try await TestMarket.with { market in

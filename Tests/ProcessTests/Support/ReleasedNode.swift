@@ -43,9 +43,10 @@ struct ReleasedNode {
     self.market = market
   }
 
-  /// Starts the node with its clock at the release's ``ReleasedFixtures/restartTime``, or that many days later.
-  func launch(daysLater: Int64 = 0) throws {
-    let clock = try market.clockVariables(at: release.restartTime + .day * daysLater).map { "\($0)=\($1)" }
+  /// Starts the node with its clock at the release's ``ReleasedFixtures/restartTime``, or that much later.
+  func launch(daysLater: Int64 = 0, hoursLater: Int64 = 0) throws {
+    let time = release.restartTime + TimeSpan.day * daysLater + TimeSpan.hour * hoursLater
+    let clock = try market.clockVariables(at: time).map { "\($0)=\($1)" }
     try node.launch(listen: "0.0.0.0:0", through: { Self.offline + ["env"] + clock + $0 })
   }
 

@@ -23,9 +23,6 @@ struct HandDeliveries: Sendable {
     }
   }
 
-  /// Trades up to this one may have been settled outside the accounts, so they are never billed. Nil before the first
-  /// start.
-  var lastUnbilledDeadline: Timestamp?
   /// Our offers that sell on the hours of each purchase.
   var sublets: Multimap<TradeID, OrderID> = Multimap()
   private var unbilled: [TradeID: Sale] = [:]
@@ -35,7 +32,6 @@ struct HandDeliveries: Sendable {
   var nextBillingTime: Timestamp? { billingTimes.next }
 
   mutating func bill(_ sale: Sale, at time: Timestamp) {
-    guard sale.terms.deadline > lastUnbilledDeadline ?? .maximum else { return }
     unbilled[sale.trade] = sale
     billingTimes.set(sale.trade, to: time)
   }

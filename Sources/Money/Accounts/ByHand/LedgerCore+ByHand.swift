@@ -32,15 +32,15 @@ extension LedgerCore {
 
   /// Notes the trades from before the first start, which are never billed.
   mutating func startBillingByHand(into effects: inout [LedgerEffect]) {
-    guard byHand.lastUnbilledDeadline == nil else { return }
+    guard accounts.lastUnbilledDeadline == nil else { return }
     let deadline = startingTrades.map(\.sale.terms.deadline).max() ?? .zero
-    byHand.lastUnbilledDeadline = deadline
+    accounts.lastUnbilledDeadline = deadline
     effects.append(.write([StoredRow(lastUnbilledDeadline: deadline)], nil))
   }
 
   /// Call it before a trade is taken up, which consumes its stored lease.
   mutating func expectBill(for sale: Sale) {
-    guard sale.terms.provider == own, savedLeases[sale.trade] == nil else { return }
+    guard sale.terms.provider == own, savedLeases[sale.trade] == nil, accounts.getsBillByHand(sale) else { return }
     byHand.bill(sale, at: sale.terms.end)
   }
 
@@ -112,8 +112,11 @@ extension LedgerCore {
     guard let charge = journal.charges[sale.trade], !journal.isSold(charge), charge.isByHand,
       charge.record.reading != nil
     else {
-      throw .cannotSign(
-        "trade \(sale.trade.short()) has no bill to confirm; its provider sends one when its hours are over")
+      let advice =
+        accounts.getsBillByHand(sale)
+        ? "its provider sends one when its hours are over"
+        : "it is from before 0.4.0, so admit its price with `correct`"
+      throw .cannotSign("trade \(sale.trade.short()) has no bill to confirm; \(advice)")
     }
     let openMicros = journal.unconfirmedMicros(of: charge)
     guard let bill = charge.record.unconfirmedReading, openMicros > 0 else { return }
@@ -136,4 +139,9 @@ extension LedgerCore {
     accounts.add(.charge(charge), to: node, now: now, into: &produced)
     forward(produced, now: now, into: &effects)
   }
+}
+
+extension AccountCore {
+  /// Trades from before the first start may have been settled outside the accounts, so they are never billed.
+  public func getsBillByHand(_ sale: Sale) -> Bool { sale.terms.deadline > lastUnbilledDeadline ?? .maximum }
 }

@@ -69,6 +69,7 @@ public struct LedgerCore: Sendable {
     for (bid, purpose) in extensions { extensionExpiries.set(bid, to: purpose.expiry) }
 
     accounts.restore = stored.restore
+    accounts.lastUnbilledDeadline = stored.lastUnbilledDeadline
     accounts.payer = AccountPayer(
       wallets: WalletFacts(statuses: stored.channels),
       lightning: LightningAccounts(historyReadAfter: stored.historyReadAfter, fees: stored.routingFees))

@@ -134,6 +134,7 @@ struct StoredLedger {
   private(set) var routingFees: [PaymentHash: Int64] = [:]
   private(set) var releasedPayouts: [NodeID: Int64] = [:]
   private(set) var byHand: HandDeliveries = HandDeliveries()
+  private(set) var lastUnbilledDeadline: Timestamp?
   private var indexedProfiles: [TradeID: [(index: UInt8, signed: SignedProfile)]] = [:]
   /// Why rows could not be read.
   private(set) var faults: [DocumentError] = []
@@ -190,7 +191,7 @@ struct StoredLedger {
       let micros = Int64(clamping: try WireLedgerNote(canonical: bytes).micros)
       releasedPayouts[try Field.identifier(row.key, "node")] = micros
     case .lastUnbilledTrade:
-      byHand.lastUnbilledDeadline = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
+      lastUnbilledDeadline = try Field.time(WireLedgerNote(canonical: bytes).timeMs)
     case .sublet:
       let trade: TradeID = try Field.identifier(WireLedgerNote(canonical: bytes).lease, "lease")
       byHand.sublets.set(try Field.identifier(row.key, "offer"), under: trade, isMember: true)

@@ -29,6 +29,8 @@ public struct AccountCore: Sendable {
   var credit = CreditCore()
   var payer = AccountPayer()
   var restore: Restore?
+  /// The deadline of the last trade before the first start; nil until then.
+  var lastUnbilledDeadline: Timestamp?
   /// When each of this node's former keys was replaced.
   var keyReplacementTimes: [NodeID: Timestamp] = [:]
   /// Whether the node is still fetching its own feed, and with it its own profile.

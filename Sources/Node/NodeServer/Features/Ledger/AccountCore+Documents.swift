@@ -94,7 +94,7 @@ extension AccountCore {
       let duration = DurationText.format(charge.sale.duration)
       agreed.text =
         "\(terms.gpus) x \(terms.gpuClass) for \(duration) at \(Decimal.format(micros: terms.price.micros)); "
-        + (terms.end <= now ? "not billed" : "billed at its end")
+        + (now < terms.end && (charge.isLease || getsBillByHand(charge.sale)) ? "billed at its end" : "not billed")
     }
     agreed.unpaidMicros = unpaid
     claimed.state = .claimed
