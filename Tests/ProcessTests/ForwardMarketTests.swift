@@ -137,7 +137,7 @@ struct ForwardMarketTests {
 
       #expect(try await buyer.command("end", lease, "--yes").isSuccess)
       try await eventually("the cancellation is news") {
-        try await seller.client.call(API.news).contains { $0.kind == .ended }
+        try await seller.command("news").output.contains("was cancelled")
       }
       #expect(try await !buyer.client.call(API.news).contains { $0.kind == .ended })
     }

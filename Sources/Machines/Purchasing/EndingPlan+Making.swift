@@ -24,7 +24,8 @@ extension EndingPlan {
     case .reported:
       warnings = ["If the provider finds that the machine works, it will charge the rest, for \(cost) in all."]
     case .timeUsed, .sold, .unknown:
-      notes = ["You pay only for the time used: \(cost)."]
+      let isFree = lease.state == .scheduled && costMicros == 0
+      notes = [isFree ? "Cancelling it now costs nothing." : "You pay only for the time used: \(cost)."]
     }
     if lease.isEarlyEndAssumed, lease.filesLostMs == nil, reason == .timeUsed {
       let total = Self.money(lease.totalMicros, lease.currency)

@@ -100,6 +100,11 @@ struct LeaseCommandTests {
     give(lease)
     #expect(await interpreter { $0.contains("You pay only for the time used") }.run(line: "end abab").isSuccess)
 
+    var free = lease
+    free.costMicros = 0
+    give(free)
+    #expect(await interpreter { $0.contains("Cancelling it now costs nothing.") }.run(line: "end abab").isSuccess)
+
     lease.owesRest = true
     give(lease)
     #expect(await interpreter { !$0.contains(warning) }.run(line: "end abab").failure == "The lease was not ended.")

@@ -54,7 +54,10 @@ extension DocumentText {
     let hours =
       "\(terms.gpus) x \(terms.gpuClass) at \(Decimal.format(micros: terms.priceMicros)), \(period(terms.startMs, terms.endMs))"
     let order = "\(terms.side) \(Self.short(item.order ?? ""))"
-    if item.kind == .ended { return "trade \(Self.short(item.trade ?? "")) ended early, which frees \(hours)" }
+    if item.kind == .ended {
+      let verb = item.timeMs < terms.startMs ? "was cancelled" : "ended early"
+      return "trade \(Self.short(item.trade ?? "")) \(verb), which frees \(hours)"
+    }
     guard item.kind == .filled else { return "\(namesOrder ? order + " " : "")\(item.kind): \(hours)" }
     let other = node(item.counterparty ?? "", named: item.counterpartyName)
     return "\(terms.side == .bid ? "bought" : "sold") \(hours), for \(cost(item.amountMicros ?? 0)), "

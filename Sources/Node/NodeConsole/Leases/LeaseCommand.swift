@@ -287,8 +287,9 @@ struct EndDeclaration: CommandDeclaration {
 
     It costs the time used, or the time for which you held the booking before it
     began, whichever is longer. The first ten minutes of holding are free.
+    After those, a provider without a worker bills all hours, and others may too.
     If you have to pay for the remaining hours anyway, you can resell them. In a
-    terminal, end offers to do that. In a script, run resell first.
+    terminal, end offers that if the provider resells. Otherwise, run resell first.
 
     Example: end 52c1
     Example: end 52c1 "the second GPU is broken"

@@ -7,6 +7,7 @@ import { span } from "./time.js";
 /**
  * @typedef {object} Activity
  * @property {string} kind
+ * @property {number} time_ms
  * @property {{side: string, gpu_class: string, gpus: number, price_micros: number, start_ms: number, end_ms: number}} [terms]
  * @property {string} [message]
  * @property {string} [counterparty]
@@ -25,7 +26,9 @@ export function activityText(item, currency, now) {
   if (!terms) return item.message ?? item.kind;
   const hours = `${terms.gpus} × ${terms.gpu_class} at ${formatMicros(terms.price_micros)}, `
     + span(terms.start_ms, terms.end_ms, now);
-  if (item.kind === "ended") return `a trade ended early, which frees ${hours}`;
+  if (item.kind === "ended") {
+    return `a trade ${item.time_ms < terms.start_ms ? "was cancelled" : "ended early"}, which frees ${hours}`;
+  }
   if (item.kind !== "filled") return `${terms.side} ${item.kind}: ${hours}`;
   const other = `${item.counterparty_name ?? ""} ${shortID(item.counterparty)}`.trim();
   const total = `${roundMicros(item.amount_micros)} ${currency}`;
