@@ -137,7 +137,7 @@ extension NodeProcessTests {
         let line = try await eventually("the account lists the trade") {
           let seller = try await released.node.client.trades(.mine).first { $0.id.short(4) == "e6e6" }?.provider
           guard let seller else { return AccountLineDocument?.none }
-          return try await released.node.client.call(API.account, seller).lines.first { $0.id.hasPrefix("e6e6") }
+          return try await released.node.client.call(API.account, seller.hex).lines.first { $0.id.hasPrefix("e6e6") }
         }
         #expect(line.text.hasSuffix("not billed"))
         #expect(try await released.node.command("confirm", "e6e6").error.contains("`correct`"))

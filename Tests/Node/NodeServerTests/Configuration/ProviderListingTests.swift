@@ -107,13 +107,16 @@ struct ProviderListingTests {
     #expect(
       profile.terms
         == ProfileTerms(requiresCover: false, creditMicros: 20_000_000, earlyEnd: .wholeWindow, paymentKinds: []))
-    policy.hasWorker = true
     policy.methods = [PaymentMethod(.other, address: "cash", currency: "USD")]
     publish(strangers: .upTo(micros: 7))
     #expect(
-      profile.terms == ProfileTerms(requiresCover: true, creditMicros: 0, earlyEnd: .timeUsed, paymentKinds: [.other]))
+      profile.terms
+        == ProfileTerms(requiresCover: true, creditMicros: 0, earlyEnd: .wholeWindow, paymentKinds: [.other]))
     let hasChanged = publish(strangers: .upTo(micros: 6))
     #expect(!hasChanged)
+    policy.hasWorker = true
+    publish()
+    #expect(profile.terms?.earlyEnd == .timeUsed)
   }
 
   @Test(
