@@ -11,9 +11,9 @@ class Lane(enum.Enum):
 
     MEASURED = r"MeasuredNodeTests"
     CONTAINERS = r"^ProcessTests\.ContainerTests|^WorkerTests\.|ReportTests/streams"
-    BROWSER = r"BrowserTests"
+    BROWSER = r"BrowserTests|ReportTests/year"
     SIMULATIONS = r"^(Accounts|Gossip|Leases|LedgerSimulator|NodeCore|Simulator|Standing)Tests\."
-    PROCESSES = r"^ProcessTests\.|ReportTests/(node|year)"
+    PROCESSES = r"^ProcessTests\.|ReportTests/node"
     SMALL = r""
 
     @classmethod
