@@ -24,7 +24,8 @@ async def main():
             return result.content[0].text if refused or tool == "logs" else json.loads(result.content[0].text)
 
         assert client.protocol_version == "2026-07-28"
-        assert [tool.name for tool in (await client.list_tools()).tools] == "quote launch status logs results stop".split()
+        names = [tool.name for tool in (await client.list_tools()).tools]
+        assert names == "quote launch status logs results stop curve position".split(), names
         task = {"command": command, "gpus": 1, "duration": "10m", "at_most": 0.9}
         assert (await call("quote", **task))["expected_micros"] == 333_334
         assert "it is outside" in await call("launch", True, task=f"workdir: {storage}\nrun: ls")
