@@ -75,7 +75,8 @@ extension ContainerTests {
           }
           _ = try await rental.rent()
           let lease = try await rental.lease(at: rental.provider, "ready") { $0.state == .ready }
-          try #require(try await rental.renter.command("end", lease.id.hex).isSuccess)
+          let ending = try await rental.renter.command("end", lease.id.hex)
+          try #require(ending.isSuccess, "\(ending.error)")
           _ = try await rental.lease(at: rental.provider, "ended") { $0.id == lease.id && $0.state == .ended }
           return lease.speed?.verdict
         }

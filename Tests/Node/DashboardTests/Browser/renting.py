@@ -107,8 +107,8 @@ def budget(stage) -> None:
     open_ended.check()
     with page.expect_request(lambda request: "at_most_micros" in (request.post_data or "")) as planned:
         dialog.get_by_label("Most to spend").fill("1.20")
-    expect(dialog).to_contain_text("Until you stop it, or")
-    expect(confirm).to_be_enabled()
+    expect(dialog).to_contain_text("charges for all booked hours")
+    expect(confirm).to_be_disabled()
     request = planned.value.post_data_json
     limits = [request[name] for name in ("at_most_micros", "duration_ms", "stop_idle_ms")]
     assert limits == [1_200_000, 365 * 24 * HOUR_MS, 4 * HOUR_MS], request
