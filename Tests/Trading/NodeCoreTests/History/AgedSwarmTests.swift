@@ -16,6 +16,8 @@ private struct AgedSwarm {
   private var floodedKeys = 0
   /// The trades of each node, by its index.
   private var trades: [Int: Set<TradeID>] = [:]
+  /// Those that a node has lost with its store, and whose other party serves no receipts.
+  private var unrecoverable: [Int: Set<TradeID>] = [:]
   private var forkers: [NodeID] = []
 
   init(seed: UInt64) throws {
@@ -53,8 +55,9 @@ private struct AgedSwarm {
 
   private mutating func trade() throws {
     guard let provider = pick(running), let renter = pick(running.filter { $0 !== provider }) else { return }
-    // Only nodes that are connected can count on seeing each other during a flood.
-    try #require(network.run(for: minute) { provider.ask { $0.peer(renter.nodeID) != nil } } || floodedKeys == 0)
+    // Only nodes that are connected can count on seeing each other during a flood, and of eleven not all are.
+    guard network.run(for: minute, until: { provider.ask { $0.peer(renter.nodeID) != nil } }) || floodedKeys == 0
+    else { return }
     let trade = try network.trade(provider, renter)
     for party in [provider, renter] { trades[party.index, default: []].insert(trade) }
   }
@@ -68,11 +71,12 @@ private struct AgedSwarm {
     node.crash(commitSurvives: true)
   }
 
-  private func comeBack() {
+  private mutating func comeBack() {
     guard let node = pick(network.nodes.filter { !$0.isListening }) else { return }
     if trades[node.index] != nil, dice.chance(40) {
       node.store = network.emptyStore
       node.storeOrigin = .copied
+      unrecoverable[node.index] = trades[node.index]?.intersection(trades[network.nodes[1].index] ?? [])
     }
     node.start()
   }
@@ -105,7 +109,8 @@ private struct AgedSwarm {
       let core = try node.running()
       #expect(core.state == .running && core.doubtedAuthors.isEmpty && node.busyWakes == 0)
       #expect(Set(node.store.sortedProofs.map(\.author)).isSubset(of: forkers))
-      #expect(Set(node.settled.map(\.id)).isSuperset(of: trades[node.index] ?? []), "node \(node.index)")
+      let missing = trades[node.index, default: []].subtracting(node.settled.map(\.id))
+      #expect(missing.isSubset(of: unrecoverable[node.index] ?? []), "node \(node.index)")
       #expect(core.record(of: node.nodeID).settled == trades[node.index]?.count ?? 0, "node \(node.index)")
       #expect(!node.disconnects.contains { if case .misbehaved = $0 { true } else { false } })
       #expect(core.gauges.allSatisfy { !$0.isExceeded })
