@@ -59,7 +59,7 @@ extension ContainerTests {
         try await useBuckets(in: project)
         try await stopGracefully(in: project, rental)
         let leases = try await rental.provider.client.leases()
-        #expect(leases.count == 1 && leases.allSatisfy { $0.problem == nil })
+        #expect(leases.count == 1 && leases.allSatisfy { $0.problem == nil }, "\(leases)")
       }
     }
 
