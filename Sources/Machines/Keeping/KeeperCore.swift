@@ -36,6 +36,8 @@ package struct KeeperCore: RunnerCore {
   private static let promptRestoreMs: TimeSpan = 30_000
   /// How long a newer rental waits for the former machine. A node that has just started has yet to reach its provider.
   private static let formerMachineTimeoutMs: TimeSpan = 30_000
+  /// How long it waits for a provider to answer the end of a lease that never became usable.
+  private static let endAnswerTimeoutMs: TimeSpan = 15_000
 
   package private(set) var status: WorkspaceStatus
   /// Nil if it is damaged, or the last attempt to store it has failed.
@@ -148,6 +150,7 @@ package struct KeeperCore: RunnerCore {
   private mutating func finish(_ lease: LeaseDocument, now: ComputerTime, into effects: inout [KeeperEffect]) {
     // Nobody has been let in, and a provider hands out no files of such a lease.
     if status.isAutomatic, lease.state == .failed {
+      if let endMs = lease.unansweredEndMs, now.assumedNodeMs < endMs + Self.endAnswerTimeoutMs { return }
       let loss = "lease \(lease.name) never became usable, so what its start command has written cannot be fetched"
       return stop(problem: lease.mayHaveRunItsCommand ? loss : nil, into: &effects)
     }
@@ -290,7 +293,15 @@ package struct KeeperCore: RunnerCore {
 extension LeaseDocument {
   /// Of a failed lease. A provider starts the container before the renter's node checks it, even while that is off.
   fileprivate var mayHaveRunItsCommand: Bool {
-    let wasUnchecked = ending == nil || ending?.reason == .renterAbsent
+    let wasUnchecked = ending == nil || ending?.reason == .renterAbsent || unansweredEndMs != nil
     return setup?.command != nil && (wasUnchecked || !devices.isEmpty)
+  }
+
+  /// When the renter ended it, if only the provider's missing answer could show that the start command has not run.
+  fileprivate var unansweredEndMs: Timestamp? {
+    // A container can start one slot early.
+    guard setup?.command != nil, let ending, ending.isDeliberate, isAgreed == false, ending.timeMs > startMs - .hour
+    else { return nil }
+    return ending.timeMs
   }
 }

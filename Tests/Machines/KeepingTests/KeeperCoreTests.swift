@@ -115,6 +115,21 @@ struct KeeperCoreTests {
     #expect(keeper.trouble?.hasSuffix("cannot be fetched") == true)
   }
 
+  @Test(
+    "the same holds for a lease that the owner has ended unseen, unless its provider answers", arguments: [true, false])
+  func automaticEndedUnseen(isAnswered: Bool) {
+    var keeper = SimulatedKeeper()
+    keeper.beAutomatic()
+    keeper.lease.state = .failed
+    keeper.lease.setup = .init(command: "train")
+    keeper.lease.ending = .init(timeMs: 0, by: .renter, fault: .renter, reason: .givenUp)
+    keeper.lease.isAgreed = false
+    keeper.run(seconds: 2)
+    keeper.lease.isAgreed = isAnswered
+    keeper.run(seconds: 20)
+    #expect(keeper.stored.state == .stopped && (keeper.trouble == nil) == isAnswered)
+  }
+
   @Test("a save that the end has broken is no trouble, even if the provider needs a moment for the next")
   func brokenByEnd() {
     var keeper = running()

@@ -47,6 +47,7 @@ extension LeaseDocument {
     devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     speed = lease.record.speedReport
     ending = Ending(lease)
+    if ending != nil { isAgreed = lease.record.agreedEnd != nil }
     isLapsed = lease.record.hasLapsed
     filesLostMs = lease.filesLostAt
     if lease.record.isInterrupted { interruptionMs = lease.record.noticePeriod?.until ?? lease.endTime }
