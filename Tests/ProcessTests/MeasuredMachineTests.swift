@@ -76,7 +76,7 @@ extension ContainerTests {
           _ = try await rental.rent()
           let lease = try await rental.lease(at: rental.provider, "ready") { $0.state == .ready }
           let ending = try await rental.renter.command("end", lease.id.hex)
-          try #require(ending.isSuccess, "\(ending.error)")
+          try #require(ending.exit == .status(0), "\(ending.error)")
           _ = try await rental.lease(at: rental.provider, "ended") { $0.id == lease.id && $0.state == .ended }
           return lease.speed?.verdict
         }

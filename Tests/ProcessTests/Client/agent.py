@@ -45,7 +45,8 @@ async def main():
         task["duration"] = "26m"
         refusal = await call("launch", True, **task)
         # The second lease counts in full, and the drained one only with what it delivered.
-        assert 0.5 < float(refusal.split("the token has only ")[1].split()[0]) <= 0.666666, refusal
+        assert "has only " in refusal, refusal
+        assert 0.5 < float(refusal.split("has only ")[1].split()[0]) <= 0.666666, refusal
 
 
 asyncio.run(main())
