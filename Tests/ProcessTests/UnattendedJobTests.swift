@@ -45,7 +45,8 @@ extension ContainerTests {
       "one machine serves a typo, a task that kills its container, buckets, and a task that saves when it is stopped",
       .needs("rclone"))
     func tryingAgain() async throws {
-      try await RentalScene.with { rental in
+      // Under billing by use, a job that succeeds gives its machine back.
+      try await RentalScene.with(settings: "credit: {early_end: window}") { rental in
         let project = try Project(rental.renter)
         let typo = try await project.launch("--", "touch ~/cached outputs/old; python trian.py")
         #expect(typo.exit == .status(2) && typo.output.contains("for a shell or your next launch"), "\(typo)")
