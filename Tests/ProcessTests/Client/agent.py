@@ -41,12 +41,10 @@ async def main():
         assert "going on after epoch" in await call("logs", job=job)
         assert (await call("results", job=job, file="outputs/checkpoint.json"))["accuracy"] > 0.8
         await call("results", True, job=job, file="../../train.py")
-        # A job that ends before its lease begins leaves all ten minutes to the next one.
-        task["duration"] = "26m"
-        refusal = await call("launch", True, **task)
-        # The second lease counts in full, and the drained one only with what it delivered.
-        assert "has only " in refusal, refusal
-        assert 0.5 < float(refusal.split("has only ")[1].split()[0]) <= 0.666666, refusal
+        refusal = await call("launch", True, **task | {"duration": "30m", "at_most": 2})
+        # Both leases count only with the time used.
+        left = float(refusal.split("the token has only ")[1].split()[0])
+        assert abs(left - (1 - status["spent_micros"] / 1e6)) < 0.002, (refusal, status)
 
 
 asyncio.run(main())
