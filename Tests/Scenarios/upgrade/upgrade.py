@@ -130,7 +130,7 @@ def play(market, new_program):
     payment = renter.document("paid", provider.id, "5", "by", "other", "reference", "envelope")["id"]
     wait_for("the provider confirms the payment", lambda: provider.attempt("confirm", payment).returncode == 0)
     wait_for("the debt is paid", lambda: debt_micros(renter, provider) < 0)
-    wait_for("all books are equal", lambda: len({node.document("status").get("book_digest") for node in nodes}) == 1)
+    wait_for("all books are equal", lambda: len({node.document("status")["book_digest"] for node in nodes}) == 1)
     assert all(node.document("status")["frozen_feeds"] == 0 for node in nodes)
     print(f"Its orders trade, and its debt of {debt} micros is paid.")
 
