@@ -127,7 +127,7 @@ struct ForwardMarketTests {
       let _: OrderDocument = try await seller.document("offer", "2 h100-sxm-80g at 2 \(days(1..<2))")
       let _: OrderDocument = try await buyer.document("bid", "1 h100-sxm-80g at 2 \(days(1..<2))")
       try await buyer.account("the seller has stated its terms") { $0.credit?.earlyEnd == .window }
-      let lease = try #require(try await buyer.client.call(API.holdings).first).lease
+      let lease = try await eventually("the hours are held") { try await buyer.client.call(API.holdings).first }.lease
       for words in [["quote", "1 h100-sxm-80g \(days(1..<2))"], ["lease", lease]] {
         try await eventually("`\(words[0])` names the whole price") {
           let text = try await buyer.command(words[0], words[1]).output
