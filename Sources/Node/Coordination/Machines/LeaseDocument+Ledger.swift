@@ -47,7 +47,10 @@ extension LeaseDocument {
     devices = (lease.record.ready?.ready.gpus ?? []).map(LeasedGPUDocument.init)
     speed = lease.record.speedReport
     ending = Ending(lease)
-    if ending != nil { isAgreed = lease.record.agreedEnd != nil }
+    // A failed path blames nobody, so there is nothing to agree on unless the renter says otherwise.
+    if let ending, !ending.isPathFailure || lease.record.renterEndStatement != nil {
+      isAgreed = lease.record.agreedEnd != nil
+    }
     isLapsed = lease.record.hasLapsed
     filesLostMs = lease.filesLostAt
     if lease.record.isInterrupted { interruptionMs = lease.record.noticePeriod?.until ?? lease.endTime }

@@ -202,7 +202,7 @@ extension LeaseRuntime: LeaseDesk {
       return document
     }
     let state = lease.state(now: now)
-    (document.reason, document.isAgreed) = Self.reason(state, wasPaused: lease.record.isPaused)
+    document.reason = Self.reason(state, wasPaused: lease.record.isPaused)
     // A job leaves during the notice, but the interruption is still the cause.
     if document.reason == nil || (lease.record.isInterrupted && document.ending?.by == .renter) {
       document.reason = waiting(lease, state)
@@ -246,21 +246,20 @@ extension LeaseRuntime: LeaseDesk {
       ? "the worker is preparing the machine" : "the provider's worker is preparing the machine"
   }
 
-  /// Why a lease is over, and whether both parties have signed it.
-  nonisolated static func reason(_ state: LeaseState, wasPaused: Bool) -> (String?, Bool?) {
+  /// Why a lease is over before its end.
+  nonisolated static func reason(_ state: LeaseState, wasPaused: Bool) -> String? {
     let text = { (end: End) in Self.text(end, wasPaused: wasPaused) }
     return switch state {
-    case .scheduled, .preparing, .ready, .paused, .withheld: (nil, nil)
-    case .ended(.windowOver): (nil, nil)
-    case .failed(.windowOver): ("the machine was not usable before the lease ended", nil)
-    case .ended(.agreed(let end)), .failed(.agreed(let end)): (text(end), true)
+    case .scheduled, .preparing, .ready, .paused, .withheld, .ended(.windowOver): nil
+    case .failed(.windowOver): "the machine was not usable before the lease ended"
+    case .ended(.agreed(let end)), .failed(.agreed(let end)): text(end)
     case .ended(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter,
       .failed(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter:
-      end.isPathFailure ? (end.note, nil) : ("the provider ended it: \(end.note)", false)
+      end.isPathFailure ? end.note : "the provider ended it: \(end.note)"
     case .ended(.claimed(let end, let party)), .failed(.claimed(let end, let party)):
-      (party == end.fault ? text(end) : "the \(party) says: \(text(end))", false)
+      party == end.fault ? text(end) : "the \(party) says: \(text(end))"
     case .ended(.disputed(let provider, let renter)), .failed(.disputed(let provider, let renter)):
-      ("the provider says: \(text(provider)); the renter says: \(text(renter))", false)
+      "the provider says: \(text(provider)); the renter says: \(text(renter))"
     }
   }
 

@@ -88,7 +88,7 @@ struct SoldLease: Sendable {
 
   var failureNotice: Notice {
     let reason =
-      state.flatMap { LeaseRuntime.reason($0, wasPaused: pause?.hasBegun == true).0 } ?? "the reason is unknown"
+      state.flatMap { LeaseRuntime.reason($0, wasPaused: pause?.hasBegun == true) } ?? "the reason is unknown"
     return notice(.leaseFailed, "Lease \(trade.short()) to \(terms.buyer.short()) failed: \(reason.asSentence)")
   }
 
