@@ -165,22 +165,24 @@ package struct DeskPanes {
     return StyledLine(order.id.short(IdentifierPrefix.shortest), .cyan)
       + StyledLine(isBid ? " buy " : " sell ", text.side(order.side))
       + StyledLine(
-        terms(order.gpusLeft, order.gpuClasses.first ?? "", order.priceMicros, order.startMs, order.lengthMs))
+        terms(order.gpusLeft, order.gpuClasses, order.priceMicros, order.startMs, order.lengthMs))
   }
 
   private func line(_ trade: TradeDocument) -> StyledLine {
     let isOwn = trade.role != .observer
-    let terms = terms(trade.gpus, trade.gpuClass, trade.priceMicros, trade.startMs, trade.endMs - trade.startMs)
+    let terms = terms(trade.gpus, [trade.gpuClass], trade.priceMicros, trade.startMs, trade.endMs - trade.startMs)
     return StyledLine(text.time.brief(trade.settledMs ?? trade.deadlineMs) + " ", .dim)
       + StyledLine(terms, isOwn ? .bold : .plain) + StyledLine(isOwn ? " you" : "", .yellow)
   }
 
   private func terms(
-    _ gpus: Int64, _ gpuClass: String, _ priceMicros: Int64, _ startMs: Timestamp, _ durationMs: TimeSpan
+    _ gpus: Int64, _ classes: [String], _ priceMicros: Int64, _ startMs: Timestamp, _ durationMs: TimeSpan
   )
     -> String
   {
-    let name = width < 100 ? String(gpuClass.prefix { $0 != "-" }) : gpuClass
+    let first = classes.first ?? ""
+    let others = classes.count > 1 ? "+\(classes.count - 1)" : ""
+    let name = (width < 100 ? String(first.prefix { $0 != "-" }) : first) + others
     let start = text.time.brief(startMs)
     return "\(gpus) \(name) \(Self.price(priceMicros)) \(start) \(DurationText.brief(durationMs))"
   }
