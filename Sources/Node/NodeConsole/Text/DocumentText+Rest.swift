@@ -18,7 +18,7 @@ extension DocumentText {
     case .setting, .provider, .unknown: nil
     case .server: "other nodes may join the market through this one"
     case .relay: "other nodes can dial this one, and it relays for them"
-    case .recovery: "the node recovers its data"
+    case .recovery: "the node starts, has just been restored, or cannot write"
     case .order: "you have an open order"
     case .lease: "you have a lease, or its provider has not confirmed its end"
     case .claim: "you have a claim"
