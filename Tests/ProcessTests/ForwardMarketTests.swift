@@ -135,10 +135,20 @@ struct ForwardMarketTests {
         }
       }
 
+      let booked = try await buyer.client.call(API.lease, lease)
+      #expect(booked.freeUntilMs.map { $0 < booked.startMs } == true)
+      #expect(try await buyer.command("lease", lease).output.contains("free to end"))
+      #expect(try await !buyer.command("trades").output.contains("cancelled"))
+
       #expect(try await buyer.command("end", lease, "--yes").isSuccess)
       try await eventually("the cancellation is news") {
         try await seller.command("news").output.contains("was cancelled")
       }
+      for node in [seller, buyer] {
+        try await eventually("the trade is marked") { try await node.command("trades").output.contains("cancelled") }
+      }
+      let cancelled = try await buyer.command("lease", lease).output
+      #expect(cancelled.contains("booked from") && !cancelled.contains("free to end"))
       #expect(try await !buyer.client.call(API.news).contains { $0.kind == .ended })
     }
   }

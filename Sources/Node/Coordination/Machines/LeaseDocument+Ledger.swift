@@ -39,6 +39,10 @@ extension LeaseDocument {
       costMicros = 0
       owesRest = false
     }
+    let freeEnd = ledger.leases.rules.freeHoldEnd(of: sale)
+    if state == .scheduled, costMicros == 0, terms.tier == .firm, now < freeEnd, freeEnd < terms.start {
+      freeUntilMs = freeEnd
+    }
   }
 
   /// Adds the state of a lease that a worker delivers, and what it costs its renter.

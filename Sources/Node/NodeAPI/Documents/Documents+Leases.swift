@@ -139,6 +139,8 @@ public struct LeaseDocument: Codable, Hashable, Sendable {
   public var owesRest: Bool?
   /// Until when the hours are owed if the lease is ended now. Present with `owes_rest`.
   public var committedUntilMs: Timestamp?
+  /// For a renter: until when the booking can be cancelled for nothing. Nil once that time has passed.
+  public var freeUntilMs: Timestamp?
   /// `true` if the provider has cancelled the booking because it was not paid for.
   @OmittedIfFalse public var isLapsed: Bool = false
   /// For a renter: the payment that keeps the booking from lapsing, apart from what the provider has yet to confirm.

@@ -24,6 +24,8 @@ public struct TradeDocument: Codable, Hashable, Sendable {
   public var heldBecause: String?
   /// `true` if the booking of an own trade has lapsed because it was not paid for. The trade itself stays settled.
   @OmittedIfFalse public var lapsed: Bool = false
+  /// `true` if the buyer has cancelled the booking of an own trade at no cost. The trade itself stays settled.
+  @OmittedIfFalse public var cancelled: Bool = false
   /// This node's role: `provider`, `buyer` or `observer`.
   public var role: Role
   /// The offer's id.

@@ -97,6 +97,10 @@ extension DocumentText {
   }
 
   private func timeRows(_ rental: RentalDocument) -> [(String, String)] {
+    let lease = rental.current
+    if lease.isCancelled || lease.isLapsed {
+      return [("booked from", time.short(lease.startMs)), ("booked to", time.short(lease.endMs))]
+    }
     let leftMs = rental.endMs - max(time.now, rental.startMs)
     let left = rental.isOver || leftMs <= 0 ? "" : ", \(DurationText.brief(leftMs)) left"
     let extensions = rental.extensions == 0 ? "" : ", extended \(Self.times(rental.extensions))"
@@ -104,10 +108,11 @@ extension DocumentText {
       ("from", start(of: rental)),
       ("to", time.short(rental.endMs) + left + extensions),
     ]
-    if let limitMs = rental.current.stopIdleMs {
+    if let freeUntilMs = lease.freeUntilMs { rows.append(("free to end", "until \(time.short(freeUntilMs))")) }
+    if let limitMs = lease.stopIdleMs {
       rows.append(("ends if idle", "for \(DurationText.format(limitMs))"))
     }
-    guard let stages = rental.current.stages else { return rows }
+    guard let stages = lease.stages else { return rows }
     return rows + (stages.isEmpty ? [("kept", "nothing")] : stages.map { ("kept", block($0)) })
   }
 
@@ -237,6 +242,7 @@ extension LeaseDocument {
   fileprivate var stateText: String {
     if isSilent { return "unreachable" }
     if isLapsed { return "lapsed" }
+    if byHand, state == .preparing { return "by hand" }
     return isCancelled ? "cancelled" : state.rawValue
   }
 }

@@ -99,7 +99,7 @@ extension DocumentText {
       .init("TOTAL", .decimal),
       "FROM", "TO", .init("FOR", .right), "WITH", "PROVIDER", "BUYER", "PURCHASE",
     ]
-    let areSettled = trades.allSatisfy { $0.state == .settled && !$0.lapsed }
+    let areSettled = trades.allSatisfy { $0.state == .settled && !$0.lapsed && !$0.cancelled }
     var table = TextTable(
       columns, spare: ["TO", "PURCHASE"] + (areSettled ? ["STATE"] : []) + ["BUYER", "TOTAL", "TRADE", "FOR", "YOU"])
     for trade in trades.reversed() {
@@ -109,7 +109,7 @@ extension DocumentText {
       let cells: [TextTable.Cell] = [
         .init(Self.short(trade.id), .cyan),
         .init(time.brief(trade.settledMs ?? trade.deadlineMs)),
-        trade.lapsed ? .init("lapsed", .red) : .init(trade.state.rawValue, state(trade.state)),
+        stateCell(of: trade),
         .init(Self.part(in: trade)), .init(trade.gpus), .init(trade.gpuClass),
         .price(trade.priceMicros), cell(trade.totalMicros), .init(time.short(trade.startMs)),
         .init(time.short(trade.endMs)), .init(span(trade.startMs, trade.endMs)),
@@ -118,6 +118,11 @@ extension DocumentText {
     }
     let notes = held(trades) + ["Money in \(currency), prices per GPU-hour."]
     return render(table, notes: notes)
+  }
+
+  private func stateCell(of trade: TradeDocument) -> TextTable.Cell {
+    if trade.lapsed { return .init("lapsed", .red) }
+    return trade.cancelled ? .init("cancelled", .dim) : .init(trade.state.rawValue, state(trade.state))
   }
 
   /// What held trades wait for, one line for each reason.

@@ -5,14 +5,16 @@ import NodeCore
 import NodeCrypto
 import Settlement
 
-/// A trade is final in the market, so only the accounts know that its booking has lapsed.
+/// A trade is final in the market, so only the accounts know that its booking has lapsed or was cancelled.
 extension LedgerRuntime {
-  func markingLapses(in trades: [TradeDocument]) -> [TradeDocument] {
+  func markingVoidBookings(in trades: [TradeDocument]) -> [TradeDocument] {
     trades.map { trade in
-      var marked = trade
-      if trade.role != .observer, hasLapsed(trade.id, between: trade.provider, and: trade.buyer) {
-        marked.lapsed = true
+      guard trade.role != .observer, let record = record(of: trade.id, between: trade.provider, and: trade.buyer) else {
+        return trade
       }
+      var marked = trade
+      marked.lapsed = record.hasLapsed
+      marked.cancelled = record.isCalledOff
       return marked
     }
   }
@@ -23,7 +25,7 @@ extension LedgerRuntime {
     let trades = await node.read { core, _ in
       bids.flatMap(core.tradeTable.trades(of:)).compactMap { core.tradeTable[$0] }
     }
-    let lapsed = trades.filter { hasLapsed($0.id, between: $0.terms.provider, and: $0.terms.buyer) }
+    let lapsed = trades.filter { record(of: $0.id, between: $0.terms.provider, and: $0.terms.buyer)?.hasLapsed == true }
     let gpus = Dictionary(lapsed.map { ($0.terms.bid, Int64($0.terms.gpus)) }, uniquingKeysWith: +)
     return orders.map { order in
       var marked = order
@@ -32,7 +34,7 @@ extension LedgerRuntime {
     }
   }
 
-  private func hasLapsed(_ trade: TradeID, between provider: NodeID, and buyer: NodeID) -> Bool {
-    core.accounts.charge(of: trade, between: provider, and: buyer)?.record.hasLapsed == true
+  private func record(of trade: TradeID, between provider: NodeID, and buyer: NodeID) -> LeaseRecord? {
+    core.accounts.charge(of: trade, between: provider, and: buyer)?.record
   }
 }

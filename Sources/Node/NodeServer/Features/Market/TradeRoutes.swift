@@ -14,7 +14,7 @@ struct TradeRoutes: Sendable {
     routes.addList(API.trades) { request in
       let page = try TradePage(request, in: node.genesis)
       return Listing(try await node.document { try page.trades(in: $0.core) }) { trades in
-        await ledger.markingLapses(in: node.document { trades.map($0.trade) })
+        await ledger.markingVoidBookings(in: node.document { trades.map($0.trade) })
       }
     }
     routes.addList(API.receipts) { request in
@@ -24,7 +24,7 @@ struct TradeRoutes: Sendable {
         try trades.compactMap(\.receipt).map { try ReceiptDocument($0, network: node.genesis.networkID) }
       }
     }
-    routes.add(API.trade) { request in try await ledger.markingLapses(in: [trade(request).document])[0] }
+    routes.add(API.trade) { request in try await ledger.markingVoidBookings(in: [trade(request).document])[0] }
     routes.add(API.receipt) { request in
       let (document, receipt) = try await trade(request)
       guard let receipt else {

@@ -35,6 +35,7 @@ export const orderStates = {
 /** Why a trade is in its state. */
 export function tradeReason(trade, clock) {
   if (trade.lapsed) return "but its booking has lapsed, because it was not paid for";
+  if (trade.cancelled) return "but the buyer has cancelled its booking";
   switch (trade.state) {
     case "proposed": return `waiting until ${clock(trade.deadline_ms)} for the other side to answer`;
     case "held": return trade.held_because === "purchase_undecided"
