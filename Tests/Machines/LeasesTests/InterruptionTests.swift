@@ -56,6 +56,21 @@ struct InterruptionTests {
     #expect(desk.disk.setup == nil && effects.contains(.interrupt(sale.trade, at: stop)))
   }
 
+  @Test("a restored provider that has lost the renter's end gives notice, but starts and bills nothing")
+  func lostEnd() throws {
+    let sale = try Pair(notice: notice).sale
+    var desk = Desk(.provider, at: sale.terms.start + 20 * minute)
+    var effects = desk.post(.workerConnected(running: [:]), .settled(sale, origin: .restored))
+    effects += desk.post(.reclaimed(sale.trade))
+    let stop = try #require(desk.disk.noticePeriod?.until)
+    effects += desk.wait(until: stop + minute)
+
+    let end = try #require(desk.disk.providerEndStatement?.end)
+    #expect(end.time == stop && desk.disk.isProperInterruption(end, of: sale))
+    #expect(desk.disk.reading?.gpuSeconds ?? 0 == 0)
+    #expect(!effects.contains { if case .prepare = $0 { true } else { false } })
+  }
+
   /// An interruptible lease whose provider knows of an extension with a notice of 10 minutes.
   private func extended() throws -> (pair: Pair, next: Sale) {
     var pair = try Pair(notice: notice)

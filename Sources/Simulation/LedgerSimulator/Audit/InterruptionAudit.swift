@@ -27,6 +27,9 @@ struct InterruptionAudit {
     guard deal.wasOpened, lease.record.ends.allSatisfy({ $0.end.reason == .interrupted }),
       isUndisturbed(since: dueTime - .minute), let container = provider.machine?.container(of: deal.trade)
     else { return }
+    // A restore can lose the renter's end from the record. The container that this end has stopped cannot be warned.
+    let wasGone = !container.isRunning && deal.computed.part(from: dueTime).isEmpty
+    if wasGone, deal.givenBackAt ?? .maximum < dueTime { return }
     let isInTime = container.warnedMs.map { $0 <= dueTime + Self.deliveryMilliseconds } ?? false
     world.require(isInTime, .noticeGiven, "\(deal) stops at \(world.text(stop))")
   }
