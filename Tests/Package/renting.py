@@ -14,7 +14,7 @@ import tempfile
 import urllib.request
 from pathlib import Path
 
-from market import Market, Node, Provider, wait_for
+from market import Market, Node, Provider, print_ends, wait_for
 
 SERVICE_ADDRESS = "127.0.0.1:8000"
 # Only a rented machine has these GPUs.
@@ -41,7 +41,7 @@ class Challenge:
 
 def rent_with_workspace(renter):
     lease = renter.document("rent", "H100", "--for", "10m", "--workspace", "thesis", "--yes")["id"]
-    wait_for("the shell opens", lambda: renter.attempt("ssh", lease, "true").returncode == 0)
+    renter.wait_for_shell(lease)
     return lease
 
 
@@ -95,8 +95,7 @@ def main(program):
             for story in (shell_and_workspace, job, service):
                 story(renter)
         except Exception:
-            for log in sorted(market.folder.glob("*.log")):
-                print(f"The end of {log.name}:", *log.read_text().splitlines()[-10:], sep="\n", file=sys.stderr)
+            print_ends(market.folder.glob("*.log"))
             raise
         finally:
             market.close()

@@ -14,7 +14,7 @@ import tempfile
 from pathlib import Path
 
 from console import use_console
-from market import Market, Provider, wait_for
+from market import Market, Provider, print_ends, wait_for
 from renting import SOLVE, Challenge
 
 PASSPHRASE = "correct horse battery staple"
@@ -123,8 +123,7 @@ def main(program: Path, root: Path) -> None:
             launch(owner)
             use_team(owner, member)
         except Exception:
-            for log in [*market.folder.glob("*.log"), *owner.home.glob(".p2pnode/*.log")]:
-                print(f"The end of {log.name}:", *log.read_text().splitlines()[-10:], sep="\n", file=sys.stderr)
+            print_ends([*market.folder.glob("*.log"), *owner.home.glob(".p2pnode/*.log")])
             raise
         finally:
             owner.attempt("p2pnode logout; p2pnode stop")

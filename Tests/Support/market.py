@@ -4,6 +4,7 @@ import json
 import os
 import signal
 import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -19,6 +20,11 @@ def wait_for(what, find, seconds=120):
         assert time.monotonic() < deadline, f"it has not happened within {seconds} s: {what}"
         time.sleep(0.2)
     return found
+
+
+def print_ends(logs):
+    for log in sorted(logs):
+        print(f"The end of {log.name}:", *log.read_text().splitlines()[-10:], sep="\n", file=sys.stderr)
 
 
 class Node:
@@ -43,6 +49,9 @@ class Node:
 
     def document(self, *words):
         return json.loads(self.run(*words, "--json"))
+
+    def wait_for_shell(self, lease):
+        wait_for("the shell opens", lambda: self.attempt("ssh", lease, "true").returncode == 0)
 
 
 class Provider(Node):

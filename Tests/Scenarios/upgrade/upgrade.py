@@ -10,7 +10,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from market import Market, Node, Provider, wait_for
+from market import Market, Node, Provider, print_ends, wait_for
 
 SERVER_ADDRESS = "127.0.0.1:47100"
 ORDER_FIELDS = ("id", "state", "gpus", "price_micros")
@@ -52,12 +52,8 @@ def debt_micros(renter, provider):
 
 def rent(renter, *options):
     lease = renter.document("rent", "H100", "--for", "30m", "--yes", *options)["id"]
-    wait_for_shell(renter, lease)
+    renter.wait_for_shell(lease)
     return lease
-
-
-def wait_for_shell(renter, lease):
-    wait_for("the shell opens", lambda: renter.attempt("ssh", lease, "true").returncode == 0)
 
 
 def write(renter, lease, name):
@@ -113,7 +109,7 @@ def play(market, new_program):
         assert records(node) == expected, f"{node.name} had {expected}, and now has {records(node)}"
     assert wait_for("both nodes agree on the debt", lambda: debt_micros(renter, provider)) >= debt
 
-    wait_for_shell(renter, lease)
+    renter.wait_for_shell(lease)
     renter.run("ssh", lease, f"kill -0 {process}")
     renter.run("workspace", "running", "stop")
     files = renter.directory / "workspaces/running/files"
@@ -143,8 +139,7 @@ def main(released, new_program):
         try:
             play(market, new_program)
         except Exception:
-            for log in sorted(market.folder.glob("*.log")):
-                print(f"The end of {log.name}:", *log.read_text().splitlines()[-10:], sep="\n", file=sys.stderr)
+            print_ends(market.folder.glob("*.log"))
             raise
         finally:
             market.close()
