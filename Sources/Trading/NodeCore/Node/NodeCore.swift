@@ -225,6 +225,8 @@ public struct NodeCore: Sendable {
     if isOwnFeedClosed { closed(into: &effects) }
     if let obstacle = obstacle(now: now) { outbox.refuseWaiting(.waiting(obstacle), into: &effects) }
     trader.expire(feeds: gossip.feeds, now: now)
+    // A taker waits for the entry that passes its deadline, so its link stays until that has been sent.
+    if outbox.inFlight == nil { trader.closeProposals(passedAt: gossip.feeds.head(of: own).time) }
     for liar in trader.takeDishonestMakers(feeds: gossip.feeds, now: now) {
       gossip.noteContradiction(by: liar)
     }

@@ -156,9 +156,11 @@ struct Trader: Sendable {
     matching.retryWholeBids(every: genesis.limits.tickMilliseconds, now: now)
     for silent in taker.takeOverdueMakers(now: now) { roster.noteSilence(of: silent, at: now) }
     if roster.expire(now: now) { matchAgain() }
-    maker.expire(ownHead: feeds.head(of: own).time)
     for counter in taker.expire(in: exchange.tradeTable, now: now) { rematch(crossing: counter) }
   }
+
+  /// Closes the proposals to this node whose deadlines its published feed has passed.
+  mutating func closeProposals(passedAt head: Timestamp) { maker.expire(ownHead: head) }
 
   /// Replaces the credit limits, and matches again the orders that they affect.
   mutating func apply(_ limits: CreditLimits, unpublished: [Trade]) {

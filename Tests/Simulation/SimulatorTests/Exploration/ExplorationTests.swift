@@ -1,6 +1,7 @@
 import Market
 import Testing
 
+@testable import NodeCore
 @testable import Simulator
 
 @Suite("everything that can happen in small markets")
@@ -17,5 +18,17 @@ struct ExplorationTests {
     print("\(name): \(outcome.states) states, \(outcome.steps) steps, depth \(outcome.depth), \(outcome.ends) ends")
     #expect(outcome.failure == nil)
     #expect(outcome.states == Self.maximumStates || !outcome.isCut)
+  }
+
+  @Test("a maker keeps a late proposal open until its next entry is sent, even if the proposal arrives twice")
+  func lateProposal() {
+    let (maker, taker) = (0, 1)
+    let steps: [Transition] = [
+      .commit(taker), .advance(maker), .advance(maker), .deliver(maker, author: taker, sequence: 1),
+    ]
+    let writing = steps.reduce(World(ExplorationContext(.silence))) { $0.after($1) }
+    #expect(writing.breach == nil)
+    #expect(writing.nodes[maker].core?.trader.maker.received.hasOpen == true)
+    #expect(writing.after(.commit(maker)).nodes[maker].core?.trader.maker.received.hasOpen == false)
   }
 }
