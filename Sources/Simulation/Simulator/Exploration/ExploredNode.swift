@@ -1,5 +1,6 @@
 import NodeCore
 import NodeCrypto
+import Wire
 
 /// One node of an explored market: a real core with a simple disk.
 struct ExploredNode {
@@ -14,6 +15,8 @@ struct ExploredNode {
   var clock = 0
   /// The entries of each author delivered since the last start; bit n stands for sequence n.
   var given: [UInt64]
+  /// The id of the last ping on each connection. Pings are answered only after the faults.
+  var openPings: [ConnectionID: UInt64] = [:]
   /// Fingerprint of this node's state.
   var fingerprint = Digest(word0: 0, word1: 0, word2: 0, word3: 0)
 

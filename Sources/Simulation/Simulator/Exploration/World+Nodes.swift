@@ -46,7 +46,11 @@ extension World {
 
   private mutating func perform(_ effect: NodeEffect, at node: Int, posting events: inout [NodeEvent]) {
     switch effect {
-    case .send(_, let message, _): sent(message, by: node)
+    case .send(let connection, let message, _):
+      if case .ping(let ping) = (try? WirePeerMessage.decode(message))?.message {
+        nodes[node].openPings[connection] = ping.id
+      }
+      sent(message, by: node)
     case .verify(let entry):
       let result = context.registry.result(of: entry)
       if case .failure(let fault) = result { fail(.accused, "\(node) refuses an entry: \(fault)") }
@@ -140,6 +144,20 @@ extension World {
     receive(context.registry.push(number), from: author, at: node, time: time)
     refresh(node)
     if nodes[node].fingerprint != once { fail(.notIdempotent, "\(node) gets \(author):\(sequence) again") }
+  }
+
+  /// Runs a node's timer, and lets its peers tell it the time, as they do in answer to a real node's regular pings.
+  mutating func compareClocks(of node: Int, time: Timestamp) {
+    let peers = nodes.indices.filter { $0 != node }
+    for peer in peers { handle(.ping(context.ids[peer]), at: node, time: time) }
+    handle(.timer, at: node, time: time)
+    for peer in peers {
+      guard let id = nodes[node].openPings.removeValue(forKey: link(peer)) else { continue }
+      var pong = WirePong()
+      pong.id = id
+      pong.clockMs = time.wire
+      receive(OutgoingMessage.encode(.pong(pong)), from: peer, at: node, time: time)
+    }
   }
 
   /// The node's process dies.

@@ -31,4 +31,20 @@ struct ExplorationTests {
     #expect(writing.nodes[maker].core?.trader.maker.received.hasOpen == true)
     #expect(writing.after(.commit(maker)).nodes[maker].core?.trader.maker.received.hasOpen == false)
   }
+
+  @Test("a maker whose taker's clock was behind writes again once their clocks agree")
+  func laggingTaker() {
+    let (maker, taker) = (0, 1)
+    let steps: [Transition] = [
+      .commit(taker), .advance(maker), .advance(maker), .deliver(maker, author: taker, sequence: 1), .commit(maker),
+      .advance(maker), .advance(taker), .deliver(taker, author: maker, sequence: 2), .commit(taker),
+      .deliver(maker, author: taker, sequence: 2), .advance(maker), .advance(taker), .advance(taker),
+      .crash(taker, keepsWrites: false, lost: 0), .start(taker), .commit(taker),
+      .deliver(maker, author: taker, sequence: 3),
+    ]
+    var world = steps.reduce(World(ExplorationContext(.silence))) { $0.after($1) }
+    #expect(world.nodes[maker].core?.writeGuard.clockDifference != nil)
+    world.heal()
+    #expect(world.breach == nil)
+  }
 }
