@@ -57,6 +57,9 @@ public struct End: CosignedStatement {
     self.note = Field.ascii(note, maximumBytes: Self.maximumNoteBytes)
   }
 
+  /// Whether the lease was given up, and the renter is named as the cause.
+  public var isGivenUpForRenter: Bool { reason == .givenUp && fault == .renter }
+
   /// The end as a message.
   public var wire: WireEnd {
     var wire = WireEnd()

@@ -86,6 +86,16 @@ struct DocumentTests {
     #expect(end.note == "no?[2J image")
   }
 
+  @Test("a booking is cancelled by its renter, and not by a failed path")
+  func cancelled() {
+    func record(note: String) -> LeaseRecord {
+      let end = End(trade: sale.trade, time: start, reason: .givenUp, fault: .renter, note: note)
+      return LeaseRecord(nil, SignedEnd(end, by: renter, as: .renter, network: networkID).agreed)
+    }
+    #expect(record(note: "").isCancelled)
+    #expect(!record(note: End.pathFailureNote).isCancelled)
+  }
+
   @Test("what is read has one encoding: bytes changed, doubled or left out are refused or say something else")
   func canonical() throws {
     let records = [

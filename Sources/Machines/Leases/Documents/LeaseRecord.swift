@@ -42,10 +42,8 @@ public struct LeaseRecord: Hashable, Sendable {
   public var isAccepted: Bool { isCountersigned || (isUnattendedExtension && ready != nil) }
   /// Whether the provider has cancelled the booking because it was not covered.
   public var hasLapsed: Bool { !isAccepted && reading == nil && ends.contains { $0.end.reason == .unpaid } }
-  /// Whether both parties have signed that the renter has called the booking off, and nothing is billed for it.
-  public var isCalledOff: Bool {
-    reading == nil && agreedEnd?.end.reason == .givenUp && agreedEnd?.end.fault == .renter
-  }
+  /// Whether both parties have signed that the renter has cancelled the booking, and nothing is billed for it.
+  public var isCancelled: Bool { reading == nil && agreedEnd?.end.isGivenBack == true }
 
   /// Whether a party has ended the lease before the end of its window.
   public var hasEnd: Bool { agreedEnd != nil || providerEndStatement != nil || renterEndStatement != nil }

@@ -27,7 +27,7 @@ extension Lease {
 
   /// Whether the renter ended the lease although the machine worked.
   var hasRenterLeft: Bool {
-    let hasAgreedToLeave = record.agreedEnd.map { $0.end.reason == .givenUp && $0.end.fault == .renter } ?? false
+    let hasAgreedToLeave = record.agreedEnd?.end.isGivenUpForRenter == true
     guard let stop = notes.stop else { return hasAgreedToLeave }
     return stop.cause == .renterLeft || (own == .renter && hasAgreedToLeave)
   }

@@ -54,5 +54,7 @@ extension End {
   static let pathFailureNote = "the two nodes could not connect to each other, which is neither side's fault"
 
   /// Every end names a fault. This kind costs nothing and counts against nobody.
-  public var isPathFailure: Bool { reason == .givenUp && fault == .renter && note == Self.pathFailureNote }
+  public var isPathFailure: Bool { isGivenUpForRenter && note == Self.pathFailureNote }
+  /// Whether the renter has returned hours that it could have used.
+  public var isGivenBack: Bool { isGivenUpForRenter && !isPathFailure }
 }

@@ -49,10 +49,7 @@ struct Recovery: Sendable {
   private static func isComplete(_ charge: Charge, _ rules: LeaseRules) -> Bool {
     guard let reading = charge.record.reading else {
       // A lease that failed or lapsed has no readings. One that the renter gave back after its start has.
-      return charge.record.ends.contains { signed in
-        let isGivenBack = signed.end.reason == .givenUp && signed.end.fault == .renter
-        return !isGivenBack || signed.end.time <= charge.sale.terms.start
-      }
+      return charge.record.ends.contains { !$0.end.isGivenUpForRenter || $0.end.time <= charge.sale.terms.start }
     }
     return reading.isPaused || reading.time >= charge.stopTime - 2 * rules.readingMilliseconds
   }

@@ -214,11 +214,7 @@ extension LeaseRuntime: LeaseDesk {
     document.addProgress(of: lease, now: now)
     let isInUse = state.isOver ? document.fetchEndMs != nil && !isProvider : state != .scheduled
     if isInUse { document.path = paths.document(of: sale.node(lease.own.other)) }
-    if lease.record.ends.contains(where: {
-      $0.end.reason == .givenUp && $0.end.fault == .renter && !$0.end.isPathFailure
-    }) {
-      document.isGivenBack = true
-    }
+    if lease.record.ends.contains(where: \.end.isGivenBack) { document.isGivenBack = true }
     document.markIfCancelled()
     if ender.isEnding(sale.trade) { document.isEnding = true }
     if !state.isOver { document.idleEndMs = idleStopper.warnedEndMs(of: sale) }
@@ -253,8 +249,8 @@ extension LeaseRuntime: LeaseDesk {
     case .scheduled, .preparing, .ready, .paused, .withheld, .ended(.windowOver): nil
     case .failed(.windowOver): "the machine was not usable before the lease ended"
     case .ended(.agreed(let end)), .failed(.agreed(let end)): text(end)
-    case .ended(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter,
-      .failed(.claimed(let end, .provider)) where end.reason == .givenUp && end.fault == .renter:
+    case .ended(.claimed(let end, .provider)) where end.isGivenUpForRenter,
+      .failed(.claimed(let end, .provider)) where end.isGivenUpForRenter:
       end.isPathFailure ? end.note : "the provider ended it: \(end.note)"
     case .ended(.claimed(let end, let party)), .failed(.claimed(let end, let party)):
       party == end.fault ? text(end) : "the \(party) says: \(text(end))"

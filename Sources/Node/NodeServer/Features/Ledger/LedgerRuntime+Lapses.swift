@@ -14,7 +14,7 @@ extension LedgerRuntime {
       }
       var marked = trade
       marked.lapsed = record.hasLapsed
-      marked.cancelled = record.isCalledOff
+      marked.cancelled = record.isCancelled
       return marked
     }
   }
