@@ -146,8 +146,8 @@ extension World {
     if nodes[node].fingerprint != once { fail(.notIdempotent, "\(node) gets \(author):\(sequence) again") }
   }
 
-  /// Runs a node's timer, and lets its peers tell it the time, as they do in answer to a real node's regular pings.
-  mutating func compareClocks(of node: Int, time: Timestamp) {
+  /// Runs a node's timer with a ping due for each peer. Their answers tell it the time, as they do a real node.
+  mutating func runTimerWithPings(at node: Int, time: Timestamp) {
     let peers = nodes.indices.filter { $0 != node }
     for peer in peers { handle(.ping(context.ids[peer]), at: node, time: time) }
     handle(.timer, at: node, time: time)

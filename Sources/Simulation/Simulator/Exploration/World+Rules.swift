@@ -99,7 +99,7 @@ extension World {
     let begin = SmallMarket.epoch + (context.market.moments.last ?? 0)
     for step in 0...(Self.healingMilliseconds / 4000) {
       let time = begin + step * 4000
-      for node in nodes.indices { compareClocks(of: node, time: time) }
+      for node in nodes.indices { runTimerWithPings(at: node, time: time) }
       while exchange(at: time) {}
       judge()
       guard breach == nil else { return }

@@ -160,7 +160,7 @@ struct Trader: Sendable {
   }
 
   /// Closes the proposals to this node whose deadlines its published feed has passed.
-  mutating func closeProposals(passedAt head: Timestamp) { maker.expire(ownHead: head) }
+  mutating func closeProposals(passedAt head: Timestamp) { maker.closeProposals(passedAt: head) }
 
   /// Replaces the credit limits, and matches again the orders that they affect.
   mutating func apply(_ limits: CreditLimits, unpublished: [Trade]) {

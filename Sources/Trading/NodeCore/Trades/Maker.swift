@@ -22,8 +22,8 @@ struct Maker: Sendable {
     received.forget(id)
   }
 
-  /// Closes the proposals whose deadlines our feed has passed.
-  mutating func expire(ownHead: Timestamp) { received.close(passedAt: ownHead) }
+  /// Closes the proposals whose deadlines our published feed has passed.
+  mutating func closeProposals(passedAt head: Timestamp) { received.close(passedAt: head) }
 
   // MARK: Reviewing
 
