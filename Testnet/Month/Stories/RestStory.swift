@@ -31,7 +31,12 @@ struct RestStory: Story {
       }
       try await student.type("end \(lease)")
       _ = try await student.agreedDebt(to: town.garage)
-    case .rest: restingSinceMs = try await retrying { try await Self.startOfRest(of: student) }
+    case .rest:
+      // If the night began before the node had noticed the end of its lease, its idle time only starts now.
+      restingSinceMs = try await retrying {
+        try town.clock.skip(to: town.clock.now + TownClock.minute)
+        return try await Self.startOfRest(of: student)
+      }
     case .invoice: try await town.garage.type("invoices issue \(student.id) \(Month(of: town.clock.start))")
     case .arrival:
       try await retrying {
