@@ -40,13 +40,7 @@ package final class HostileMaker: TransportDelegate {
       held = open
       return open
     }
-    let connection = try await transport.dial(host: target.host, port: Int(target.port))
-    state.withLock { $0.connections[connection.remoteNode] = connection }
-    var hello = WireHello()
-    hello.protocol = GossipCore.protocolVersion
-    hello.features = PeerFeatures.bulletins.rawValue
-    send(.hello(hello), to: connection.remoteNode)
-    send(.neighbour(.with { $0.kind = .random }), to: connection.remoteNode)
+    try await transport.dial(host: target.host, port: Int(target.port))
   }
 
   package func shutdown() async { await transport.withLock { $0 }?.shutdown() }
@@ -141,7 +135,15 @@ package final class HostileMaker: TransportDelegate {
     }
   }
 
-  package func connected(_ connection: Connection) {}
+  /// The node pings at once, and ends the connection if the answer comes before the hello.
+  package func connected(_ connection: Connection) {
+    state.withLock { $0.connections[connection.remoteNode] = connection }
+    var hello = WireHello()
+    hello.protocol = GossipCore.protocolVersion
+    hello.features = PeerFeatures.bulletins.rawValue
+    send(.hello(hello), to: connection.remoteNode)
+    send(.neighbour(.with { $0.kind = .random }), to: connection.remoteNode)
+  }
 
   package func writable(_ connection: Connection) {}
 
