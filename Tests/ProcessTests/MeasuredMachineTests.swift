@@ -80,14 +80,22 @@ extension ContainerTests {
           _ = try await rental.lease(at: rental.provider, "ended") { $0.id == lease.id && $0.state == .ended }
           return lease.speed?.verdict
         }
+        /// A renter whose computer is busy cannot time the machine, and that counts neither way.
+        func conclusiveVerdict() async throws -> SpeedReport.Verdict? {
+          let verdict = try await verdictOfLease()
+          return verdict == .inconclusive ? try await conclusiveVerdict() : verdict
+        }
         let first = try await promise(in: rental)
         try PoCLDriver.describe(in: rental.provider.directory, "habit reach \(first[.memory] * 6 / 10)")
-        for _ in 0..<2 { try #require(try await verdictOfLease() == .missed) }
+        for _ in 0..<2 {
+          let verdict = try await conclusiveVerdict()
+          try #require(verdict == .missed)
+        }
         _ = try await eventually("the owner is told", within: .seconds(240)) {
           rental.provider.log.contains("measured itself again. h100-sxm-80g now promises") ? true : nil
         }
         _ = try await promise(in: rental, otherThan: first)
-        #expect(try await verdictOfLease() == .passed)
+        #expect(try await conclusiveVerdict() == .passed)
       }
     }
 
