@@ -34,10 +34,12 @@ extension NodeProcessTests {
     }
 
     @discardableResult
-    private func offer(_ gpuClass: String, gpus: Int64, at priceMicros: Int64) async throws -> OrderDocument {
+    private func offer(
+      _ gpuClass: String, gpus: Int64, at priceMicros: Int64, for duration: TimeSpan = day
+    ) async throws -> OrderDocument {
       var request = OrderRequest(side: .offer, gpuClasses: [gpuClass], gpus: gpus, priceMicros: priceMicros)
       request.startMs = start
-      request.durationMs = Self.day
+      request.durationMs = duration
       let order = try await seller.client.place(request)
       try await eventually("the buyer sees the offer") { (try? await buyer.client.call(API.order, order.id)) != nil }
       return order
@@ -127,6 +129,18 @@ extension NodeProcessTests {
       let script = try await buyer.command("console", input: "desk\nposition\n")
       #expect(!script.output.contains("\u{1B}") && !script.output.contains("YOUR ORDERS"))
       #expect(script.error.contains("terminal") && script.output.contains("You "))
+    }
+
+    @Test("a day's curve is right to the minute, whenever its first and last rows begin and end")
+    func raggedCurve() async throws {
+      let gpuClass = "h200-sxm-141g"
+      try await offer(gpuClass, gpus: 8, at: 1_500_000, for: TimeSpan.minute * 104)
+      let edges = [-76, -60, 0, 60, 120, 164 as Int64].map { "\(start + TimeSpan.minute * $0)" }
+      let query: APIRequest.Query = ["gpu_class": gpuClass, "edges_ms": edges.joined(separator: ",")]
+      let rows = try #require(try await buyer.client.call(API.curve, query: query).first).rows
+      #expect(rows.map { $0.coveredMs / TimeSpan.minute } == [0, 0, 60, 44, 0])
+      #expect(rows.map(\.freeGpus) == [0, 0, 8, 0, 0])
+      try await cancelAll()
     }
 
     @Test("the five questions agree about a booking, on both sides")

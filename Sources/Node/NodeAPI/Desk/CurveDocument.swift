@@ -2,7 +2,7 @@ import Market
 
 /// The forward curve: what other nodes offer and bid, by delivery time. It has firm orders only.
 public struct CurveDocument: Codable, Hashable, Sendable {
-  /// One period. The book is read at the start of each of its hours, and more often in a period of less than two hours.
+  /// One period. The book is read every minute if all periods fit into a day, every 15 for two weeks, and at least hourly.
   public struct Row: Codable, Hashable, Sendable {
     /// When it begins.
     public var startMs: Timestamp

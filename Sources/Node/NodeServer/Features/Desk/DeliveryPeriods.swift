@@ -5,8 +5,10 @@ import OrderBook
 /// The rows of a curve or a calendar. A client names their edges, because only it knows its time zone.
 struct DeliveryPeriods: Sendable {
   private static let defaultDays: Int64 = 14
-  /// Bounds the work of a request that mixes very short and very long periods.
-  private static let maximumPoints: Int64 = 10_000
+  /// The distances at which the book can be read. They are round, so that the readings fall on the edges of round periods.
+  private static let steps: [TimeSpan] = [TimeSpan.second * 10, .minute, TimeSpan.minute * 5, TimeSpan.minute * 15]
+  /// The book is read at the finest step that takes at most so many readings, and at least hourly.
+  private static let maximumPoints: Int64 = 1_500
 
   /// The parts of the periods that orders can still reach.
   let ranges: [Range<Timestamp>]
@@ -22,10 +24,9 @@ struct DeliveryPeriods: Sendable {
     let reach = start..<max(start, min(edges[edges.count - 1], now + genesis.limits.horizonMilliseconds))
     ranges = periods.map { $0.clamped(to: reach) }.filter { !$0.isEmpty }
 
-    // The first period often begins now, and not at a round time.
-    let shortest = periods.dropFirst(periods.count > 1 ? 1 : 0).map { $0.upperBound - $0.lowerBound }.min() ?? 0
     let finest = (reach.upperBound - reach.lowerBound) / Self.maximumPoints
-    let step = max(finest, shortest < 2 * TimeSpan.hour ? shortest / 3 : TimeSpan.hour)
+    let step = Self.steps.first { $0 >= finest } ?? TimeSpan.hour
+    // The first period often begins now, so only its end is a round time.
     grid = CurveGrid(
       from: first, until: genesis.slot(startingFrom: reach.upperBound),
       stepSlots: max(1, step / genesis.slotMilliseconds),

@@ -4,7 +4,7 @@ import NodeAPI
 import NodeCore
 import OrderBook
 
-/// Forward curves. The book is read hour by hour and then folded, so that a price for the night counts in its day.
+/// Forward curves. The book is read at least hourly and then folded, so that a price for the night counts in its day.
 extension DocumentBuilder {
   var classesWithOrders: [GPUClassIndex] { genesis.gpuClassIndices.filter(hasOrders) }
 
