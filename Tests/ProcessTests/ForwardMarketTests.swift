@@ -69,6 +69,9 @@ struct ForwardMarketTests {
       #expect(try await trader.command("resell", resold, "at 2.60 gpus 4").isSuccess)
       let repriced: [OrderDocument] = try await trader.document("resell", resold, "at 2.50")
       #expect(repriced.map(\.gpus) == [4])
+      for word in ["cancel", "end"] {
+        #expect(try await trader.command(word, resold).error.contains("arrange this with the provider"))
+      }
       try await agreement(of: nodes)
       let _: OrderDocument = try await customer.document("bid", "4 h100-sxm-80g at 2.50 \(days(1..<5))")
       try await eventually("the trader has sold them on") {

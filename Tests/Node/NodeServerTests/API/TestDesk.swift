@@ -59,8 +59,9 @@ final class TestDesk: LeaseDesk {
 
   func forgottenLease(named digits: String) async -> LeaseDocument? { nil }
 
-  func endingPlan(from lease: TradeID, countsEarlierLeases: Bool) async -> EndingPlan? {
-    await leases(matching: lease.hex).first.map { EndingPlan(for: $0, extensions: [], nowMs: $0.startMs) }
+  func endingPlan(from lease: TradeID, countsEarlierLeases: Bool) async throws(LeaseRefusal) -> EndingPlan {
+    guard let known = await leases(matching: lease.hex).first else { throw .unknown(lease) }
+    return EndingPlan(for: known, extensions: [], nowMs: known.startMs)
   }
 
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8] {

@@ -33,7 +33,7 @@ protocol LeaseDesk: Sendable {
   /// What ending a lease and its extensions now would cost; nil for an unknown lease.
   ///
   /// - Parameter countsEarlierLeases: whether the cost is that of the whole rental, if all of it would end.
-  func endingPlan(from lease: TradeID, countsEarlierLeases: Bool) async -> EndingPlan?
+  func endingPlan(from lease: TradeID, countsEarlierLeases: Bool) async throws(LeaseRefusal) -> EndingPlan
 
   /// The last bytes that the start command has written, at most `limit`; also after the lease.
   func log(of lease: TradeID, limit: Int) async throws(LeaseRefusal) -> [UInt8]

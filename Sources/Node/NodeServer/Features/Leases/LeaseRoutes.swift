@@ -47,10 +47,9 @@ struct LeaseRoutes: Sendable {
   }
 
   func planEnding(from id: TradeID, countsEarlierLeases: Bool) async throws -> EndingPlan {
-    guard let lease = await desk.leases(matching: id.hex).first,
-      let priced = await desk.endingPlan(from: id, countsEarlierLeases: countsEarlierLeases)
-    else { throw LeaseRefusal.unknown(id) }
+    guard let lease = await desk.leases(matching: id.hex).first else { throw LeaseRefusal.unknown(id) }
     guard !lease.isOver else { throw LeaseRefusal.over(id) }
+    let priced = try await desk.endingPlan(from: id, countsEarlierLeases: countsEarlierLeases)
     guard lease.role == .renter else { return priced }
     let token = Caller.token
     let (work, workspace) = try await NIOThreadPool.singleton.runIfActive {

@@ -168,16 +168,18 @@ extension LeaseRuntime: LeaseDesk {
   private func openLease(_ lease: TradeID, of party: Party?) throws(LeaseRefusal) -> LeaseView {
     let sale = try sale(of: lease, as: party)
     guard clock.now < sale.terms.end else { throw .over(lease) }
-    guard let known = core.lease(lease) else {
-      let advice =
-        sale.terms.provider == own
-        ? "arrange this with its buyer; `correct` or `waive` lowers its bill"
-        : "arrange this with the provider directly. `end` works only in the first minutes after the trade, before "
-          + "its hours begin, and not after `resell`"
-      throw .notNow("lease \(lease.short()) is delivered manually; \(advice)")
-    }
+    guard let known = core.lease(lease) else { throw refusalToChange(byHand: sale) }
     guard !known.state(now: clock.now).isOver else { throw .over(lease) }
     return known
+  }
+
+  func refusalToChange(byHand sale: Sale) -> LeaseRefusal {
+    let advice =
+      sale.terms.provider == own
+      ? "arrange this with its buyer; `correct` or `waive` lowers its bill"
+      : "arrange this with the provider directly. `end` works only in the first minutes after the trade, before "
+        + "its hours begin, and not after `resell`"
+    return .notNow("lease \(sale.trade.short()) is delivered manually; \(advice)")
   }
 
   func document(of lease: TradeID) throws(LeaseRefusal) -> LeaseDocument {

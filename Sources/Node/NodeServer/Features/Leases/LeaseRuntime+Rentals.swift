@@ -32,9 +32,10 @@ extension LeaseRuntime {
     return rentalDocument(of: sale).openLeases(named: trade.hex).compactMap(core.lease)
   }
 
-  func endingPlan(from trade: TradeID, countsEarlierLeases: Bool) async -> EndingPlan? {
-    guard let sale = sales[trade] else { return nil }
+  func endingPlan(from trade: TradeID, countsEarlierLeases: Bool) async throws(LeaseRefusal) -> EndingPlan {
+    guard let sale = sales[trade] else { throw .unknown(trade) }
     let now = clock.now
+    if ledger.core.isByHand(sale), !ledger.core.canCancelByHand(sale, now: now) { throw refusalToChange(byHand: sale) }
     let lease = document(sale, now: now)
     let extensions = openLeases(from: trade).filter { $0.sale.trade != trade }.map { document($0.sale, now: now) }
     var plan = EndingPlan(for: lease, extensions: extensions, nowMs: now)
