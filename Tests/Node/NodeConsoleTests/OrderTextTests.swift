@@ -123,6 +123,7 @@ struct OrderTextTests {
     #expect(text().orders([offer], scope: .mine).hasSuffix("Tue 00:00:00  post-only, all or none"))
     let bid = orderDocument(side: .bid) { $0.timeInForce = "ioc" }
     #expect(text().orders([bid], scope: .mine).hasSuffix("ioc, split"))
+    #expect(text().orders([orderDocument { $0.minimumGpus = 2 }], scope: .mine).hasSuffix("  pieces of 2"))
   }
 
   @Test("why has words for every condition")
@@ -142,7 +143,8 @@ struct OrderTextTests {
         "the power draw", "the carbon intensity", "attributes that are declared, not measured",
         "your list of providers", "the provider's public record",
         "firm against interruptible hours, or too short a notice", "the delivery window",
-        "too few GPUs free for the whole duration", "a silent owner", "a recent failed attempt",
+        "too few GPUs free for the whole duration, or the size of its pieces", "a silent owner",
+        "a recent failed attempt",
         "being newer, so its owner must propose the trade", "being post-only",
       ])
   }

@@ -211,6 +211,7 @@ extension DocumentText {
     if order.side == .bid, order.minimumGpus < order.gpus {
       parts.append(order.apart == true ? "split apart" : "split")
     }
+    if order.side == .offer, !order.allOrNone, order.minimumGpus > 1 { parts.append("pieces of \(order.minimumGpus)") }
     if order.allOrNone, order.side == .offer || order.minimumGpus < order.gpus { parts.append("all or none") }
     parts += attributeWords(order)
     parts += order.requirements.map(words) ?? []
@@ -335,7 +336,7 @@ extension DocumentText {
     case "record": "the provider's public record"
     case "interruptible": "firm against interruptible hours, or too short a notice"
     case "window": "the delivery window"
-    case "gpus": "too few GPUs free for the whole duration"
+    case "gpus": "too few GPUs free for the whole duration, or the size of its pieces"
     case "together": "too few GPUs, even combined with other offers"
     case "stale_owner": "a silent owner"
     case "already_tried": "a recent failed attempt"
