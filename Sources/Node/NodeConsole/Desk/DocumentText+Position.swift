@@ -30,8 +30,8 @@ extension DocumentText {
     if !hours.blocks.isEmpty {
       let gain = hours.valueMicros - hours.costMicros
       lines.append(
-        "  These \(gpuHours(hours.gpuSeconds)) GPU-hours cost \(cost(hours.costMicros)), and are worth "
-          + (gain == 0 ? "the same now." : "\(cost(hours.valueMicros)) now: \(result(gain))."))
+        "  These \(gpuHours(hours.gpuSeconds)) GPU-hours cost \(cost(hours.costMicros)), and "
+          + (gain == 0 ? "show no gain or loss." : "are worth \(cost(hours.valueMicros)) now: \(result(gain))."))
       if gain != 0, hours.bidMicros < hours.valueMicros {
         let bids = hours.bidMicros == 0 ? "Nobody bids for them" : "Bids would pay \(cost(hours.bidMicros)) of that"
         lines.append("  \(bids), so \(hours.bidMicros == 0 ? "that" : "the rest") is what other sellers ask.")
